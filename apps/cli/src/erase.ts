@@ -87,7 +87,7 @@ const listAccounts = async (account: string | undefined, { file, reason, dryRun 
     throw new UserError(`The account ${problem}.`)
   }
   const accounts = account === undefined ? await readAccounts(file!) : [{ line: 1, account }]
-  // Check all accounts first, because every erasure stores the reason.
+  // The reason is stored with every erasure, so it must not mention any of the accounts. Check this before erasing anything.
   if (!dryRun && accounts.some((listed) => containsAccount(reason, listed.account))) {
     throw new UserError(reasonProblem)
   }
@@ -106,7 +106,8 @@ const eraseEach = async (
     const result = dryRun ? await erasures.preview(request) : await erasures.erase(request)
     results.push(isRefusal(result) ? { error: explainRejection(result) } : result)
   }
-  // Wait for compaction even if every erasure was rejected, because a request may have resumed an earlier, interrupted erasure.
+  // Wait for compaction even if every request was rejected. A rejected request may still have resumed an erasure that was interrupted
+  // earlier.
   await erasures.waitForCompaction()
   const currentById = new Map((await erasures.list()).map((erasure) => [erasure.erasureId, erasure]))
   return results.map((result) => ('erasureId' in result ? currentById.get(result.erasureId)! : result))

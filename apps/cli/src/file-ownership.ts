@@ -25,7 +25,7 @@ export const withPreservedOwnership = async <Result>(
   const restoreOwnership = snapshotOwnership(otherFiles)
   const onSignal = (signal: NodeJS.Signals): void => {
     restoreOwnership()
-    // A listener disables the default action of a signal, so raise the signal again unless another listener handles it.
+    // Adding a listener stops the signal from ending the process. Send the signal again, unless another listener handles it.
     if (process.listenerCount(signal) === 0) {
       process.kill(process.pid, signal)
     }
@@ -107,7 +107,7 @@ const listDataDirectory = (dataDir: string): string[] => {
   return [dataDir, ...(isShared ? [derivedDir] : listDirectory(dataDir)), ...derivedFiles]
 }
 
-/** Lists a file, its directory, and the files whose names start with its name, such as `room-ledger.db-lock`. */
+/** Lists a file, its directory, and its companion files. A companion's name starts with the file's name, as in `room-ledger.db-lock`. */
 const listWithCompanions = (file: string): string[] => [
   dirname(file),
   ...listDirectory(dirname(file)).filter((path) => basename(path).startsWith(basename(file))),

@@ -5,8 +5,9 @@ const initialDelayMs = 500
 const maxDelayMs = 60_000
 
 /**
- * Retries a request with exponential backoff. If the response specifies a longer delay, that delay is used instead.
- * @param getRetryDelay returns the response's delay in milliseconds, 0 if it has none, or undefined if the request should not be retried
+ * Retries a request with exponential backoff. If the response asks for a longer delay, that delay is used instead.
+ * @param getRetryDelay returns the delay that the response asks for in milliseconds, 0 if it does not ask for one, or undefined if the
+ *   request should not be retried
  */
 export const retryRequest = async <Result>(
   sendRequest: () => Promise<Result>,

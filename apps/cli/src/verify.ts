@@ -44,7 +44,7 @@ export const verifyExportFile = async (file: string, options: VerifyOptions, run
 }
 
 const loadTrustedKeys = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup => {
-  // `--key` can be a verifier string instead of a file name.
+  // The value of `--key` is either a file name or the public key itself, in its one-line form (a verifier string).
   const isVerifierString = /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key)
   const result = createTrustedKeyLookup(
     isVerifierString ? key : readFileOption(['--key', key]),

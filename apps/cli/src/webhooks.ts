@@ -144,7 +144,7 @@ export const skipWebhookEvent = async (name: string, roomId: string | undefined,
     query.set('types', webhook.types.join(','))
   }
   const { events } = await callService<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
-  // The event has since been delivered, so there is nothing to skip.
+  // The event was delivered in the meantime, so there is nothing to skip.
   if (!events[0]) {
     return showWebhook(name, options)
   }

@@ -23,7 +23,7 @@ export interface CallbackTarget {
 }
 
 /**
- * The callback types that omit ClientIP and OptPlatform, as in the vendor's example URLs (see https://trtc.io/document/72553,
+ * The callback types whose URLs have no ClientIP or OptPlatform parameter, as in the vendor's examples (see https://trtc.io/document/72553,
  * https://trtc.io/document/72554).
  */
 const commandsWithoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])

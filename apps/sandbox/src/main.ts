@@ -25,7 +25,8 @@ const shutDown = (): void => {
 // Register the signal handlers before listening, because a supervisor may send a signal as soon as the port is open.
 process.on('SIGTERM', shutDown)
 process.on('SIGINT', shutDown)
-// Ignore SIGHUP when running as a child of the service. The signal may reach the whole process group, and the service keeps running.
+// Ignore SIGHUP when running as a child of the service. The signal may be sent to the whole process group. It does not stop the service, so
+// it must not stop the sandbox either.
 if (process.send) {
   process.on('SIGHUP', () => undefined)
 }

@@ -108,7 +108,7 @@ const errorEnvelope = ({ code, message }: VendorApiError) => ({
   RequestId: nextRequestId(),
 })
 
-/** Resolves when the response has been sent or the client has disconnected. The callback is sent in either case. */
+/** Resolves when the response has been sent or the client has disconnected. The command's callback is sent afterward in either case. */
 function waitForResponse(reply: FastifyReply): Promise<void> {
   return new Promise((resolve) => void reply.raw.once('finish', resolve).once('close', resolve))
 }

@@ -100,7 +100,7 @@ export class LifecycleService {
     // 1. Finish the requests in flight while the background jobs wind down.
     await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
 
-    // 2. Store the callbacks that received a response but have not been written to disk yet, such as permission callbacks (before-hooks).
+    // 2. Store the callbacks that the service has responded to but not yet written to disk, such as permission callbacks (before-hooks).
     const extensionStopped = withTimeout(extensionTimeoutMs, async () => this.callbackExtension?.stop()).catch(() => undefined)
     await Promise.all([this.beforeHooks.close(), extensionStopped])
 

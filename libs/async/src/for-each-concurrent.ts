@@ -1,4 +1,4 @@
-/** The default equals the number of appends that the event store can commit in one transaction. */
+/** The default concurrency. It equals the number of appends that the event store can commit in one transaction. */
 const defaultConcurrency = 500
 
 /**

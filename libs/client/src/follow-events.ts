@@ -30,7 +30,8 @@ export async function* followEvents<Type extends EventType>(
   listEvents: ListEvents,
   { after = 'start', types, roomId, signal, onRetry }: FollowOptions<Type> = {},
 ): AsyncGenerator<FeedEvent<Type>, void> {
-  // The first request uses `wait: 0` to get a cursor immediately. Retrying with `after: 'now'` instead of a cursor could skip events.
+  // The first request uses `wait: 0` to get a cursor immediately. Without a cursor, a retry could repeat `after: 'now'` and skip the events
+  // that were recorded in between.
   let params: OperationParams<'listEvents'> = { after, types, roomId, limit: pageSize, wait: 0 }
   let retryDelayMs = initialRetryDelayMs
   const isStopped = (): boolean => signal?.aborted === true

@@ -18,7 +18,7 @@ export interface LedgerClientOptions {
 export interface LedgerClient extends OperationMethods {
   /** Iterates over all items of a paginated list, and fetches each page on demand. */
   paginate<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<ListItem<Id>, void>
-  /** Iterates over the pages of a list. Use it if you need a page's other fields besides `items`, such as `recordedUntil`. */
+  /** Iterates over the pages of a list. Use it if you need fields of a page other than `items`, such as `recordedUntil`. */
   pages<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<OperationResult<Id>, void>
   /** Iterates over the feed and waits for new events. After an outage, it resumes without losing or repeating an event. */
   followEvents<Type extends EventType = EventType>(options?: FollowOptions<Type>): AsyncGenerator<FeedEvent<Type>, void>

@@ -8,7 +8,7 @@ export type Schemas = components['schemas']
 
 export type OperationId = keyof operations
 
-/** Replaces `never` with an empty object type. The generated types use `never` if an operation has no path parameters, for example. */
+/** Replaces `never` with an empty object type. For example, the generated types use `never` if an operation has no path parameters. */
 type OrEmpty<Part> = [NonNullable<Part>] extends [never] ? {} : NonNullable<Part>
 
 type RequestBody<Id extends OperationId> = operations[Id] extends { requestBody: { content: { 'application/json': infer Body } } }

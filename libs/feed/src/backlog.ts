@@ -8,10 +8,10 @@ import type { RingBuffer } from './ring-buffer.js'
 
 /** The maximum number of pending events to count. A larger backlog is reported as "at least" this many events. */
 const maxCounted = 10_000
-/** Up to this many events are scanned for each reader, even if the shared scan budget has been used up. */
+/** How many events may still be scanned for each reader after the shared limits (`BacklogScanLimits`) have been reached. */
 const minScanned = 100
 
-/** Limits the total cost of counting pending events for all readers. If the budget runs out, the count is marked `isAtLeast`. */
+/** Limits the total cost of counting pending events for all readers. If a limit is reached, the count is a lower bound (`isAtLeast`). */
 export interface BacklogScanLimits {
   /** The maximum number of events to scan. */
   readonly events: number
@@ -40,8 +40,9 @@ interface Tally {
 }
 
 /**
- * Returns a function that counts the pending events of many feed readers in one pass. It starts with the reader nearest to the end of
- * the log, so the events between two readers are scanned only once. It uses the ring buffer where possible, and the store otherwise.
+ * Returns a function that counts the pending events of many feed readers in one pass. It starts with the reader nearest to the end of the
+ * log, so the events between two readers' positions are scanned only once. It reads from the in-memory buffer of recent events where
+ * possible, and from the store otherwise.
  */
 export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
   async function* readEventsAfter(buffer: RingBuffer, from: bigint, upTo: bigint, limit: number): AsyncGenerator<RecordedEvent> {

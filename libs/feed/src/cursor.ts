@@ -35,8 +35,8 @@ interface Cursor {
   /** Unix time in milliseconds. */
   readonly recordedAt?: number | undefined
   /**
-   * Set only in legacy cursors, which have no timestamp: the ID prefixes of the ledger's first room event and of the event that the cursor
-   * points to.
+   * Set only in legacy cursors, which have no timestamp. It contains the prefixes of two event IDs: the ledger's first room event, and the
+   * event that the cursor points to.
    */
   readonly ids?: readonly [first: string, event: string] | undefined
 }
@@ -49,10 +49,7 @@ export const nowCursor = 'now'
 /** The maximum expected clock difference between instances. */
 const maxClockSkewMs = 60_000
 
-/**
- * Returns an event's recording time. Returns 0 for an event that another program wrote to the stream, because its timestamp cannot be
- * trusted.
- */
+/** Returns an event's recording time. Returns 0 if another program wrote the event, because the timestamp cannot be trusted then. */
 const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>
   foreign === undefined ? Date.parse(String(metadata['recordedAt'])) : 0
 
@@ -102,8 +99,8 @@ export type LocateCursorResult =
 const isErased = ({ metadata }: RecordedEvent): boolean => metadata['erasure'] !== undefined
 
 /**
- * Returns true if an event's ID starts with the ID prefix from a cursor. An erasure changes event IDs and overwrites stored prefixes with
- * dashes. The comparison therefore always succeeds if the event was erased or the prefix consists of dashes.
+ * Returns true if an event's ID starts with the ID prefix from a cursor. It also returns true if the event was erased or the prefix
+ * consists of dashes, because an erasure changes event IDs and overwrites stored prefixes with dashes.
  */
 const matchesIdPrefix = (prefix: string, event: RecordedEvent): boolean =>
   prefix.startsWith('-') || isErased(event) || event.id.toLowerCase().startsWith(prefix)

@@ -58,8 +58,8 @@ export const createEventCollectorFactory = (store: EventStore, cursors: CursorRe
       readStore: async (buffer: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
         // Start only one scan per event loop iteration, however many readers there are, so that other work can run in between.
         await mutex.runExclusive('read', yieldToEventLoop)
-        // Capture the end of the buffer first. If the store read reaches the end of the log, the cursor can safely advance at least this
-        // far.
+        // Note where the buffer ends before reading the store. If the read reaches the end of the log, the cursor can safely advance at
+        // least to that point.
         const bufferEnd = buffer.last()
         let encodeCursor: ((event: RecordedEvent) => string) | undefined
         let lastEvent: RecordedEvent | undefined

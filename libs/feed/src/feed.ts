@@ -43,7 +43,7 @@ export const createFeed = (options: FeedOptions) => {
     readPage: (request: FeedPageOptions): Promise<FeedPage> =>
       readFeedPage(tail, createCollector, { ...request, signal: withShutdown(request.signal) }),
     /**
-     * Returns the newest matching events up to a location, as a page that continues from that location.
+     * Returns a page with the newest matching events up to the location `end`. The next page starts after `end`.
      * @throws StoreUnavailableError
      */
     readLatestPage: async (end: FeedLocation, filter: FeedFilter, count: number): Promise<FeedPage> => {

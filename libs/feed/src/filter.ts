@@ -27,7 +27,7 @@ export const createEventMatcher = (filter: FeedFilter): ((event: RecordedEvent) 
   return (event) => event.foreign === undefined && matchingTypes.has(event.type) && (streams?.includes(event.stream) ?? true)
 }
 
-/** Where a read starts. The cursor is optional, but without it, a single-room read needs a binary search to find its first revision. */
+/** Where a read starts. The cursor is optional. Without it, reading a single room requires a binary search for the revision to start at. */
 type StartLocation = Pick<FeedLocation, 'position'> & Partial<FeedLocation>
 
 /**

@@ -28,8 +28,8 @@ export const createLogTail = (
   const waiters = new Set<() => void>()
 
   /**
-   * Wakes all waiting readers. It then pauses for as long as that took (up to 250 ms), so that events arriving in the meantime are
-   * batched.
+   * Wakes all waiting readers. It then pauses for the same amount of time that waking them took, up to 250 ms. Events that arrive during
+   * the pause are sent as one batch.
    */
   const wakeAll = async (): Promise<void> => {
     const startedAt = performance.now()

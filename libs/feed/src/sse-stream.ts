@@ -18,8 +18,8 @@ const formatSseEvent = (event: CloudEvent): string =>
 
 /**
  * Formats a heartbeat, which keeps an idle connection open.
- * @param cursor How far the log has been scanned, sent as the SSE `id`. Clients store the ID even from a message with no data, so a client
- *   with a narrow filter resumes from this cursor instead of from its last matching event.
+ * @param cursor How far the log has been scanned, sent as the SSE `id`. Clients store the ID even if the message has no data. A client
+ *   whose filter matches few events therefore resumes from this cursor instead of from its last matching event.
  */
 const formatHeartbeat = (cursor: string | undefined): string =>
   cursor === undefined ? ': still here\n\n' : `: still here\nid: ${cursor}\n\n`

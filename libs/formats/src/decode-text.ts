@@ -1,6 +1,6 @@
 /**
- * Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. If the file has no byte order mark, its first character must be
- * ASCII. In UTF-16, an ASCII character contains a zero byte, whose position reveals the byte order.
+ * Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. Without a byte order mark, the encoding is detected from the first
+ * character, which must be ASCII. In UTF-16, an ASCII character contains a zero byte, and the position of that byte reveals the byte order.
  */
 export const decodeText = (bytes: Uint8Array): string => {
   const [first, second] = bytes

@@ -22,7 +22,7 @@ export interface AnomaliesPage extends Page<Anomaly> {
 export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since }: AnomalyFilter): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
   ...optionalCondition(roomId, 'room_id = ?'),
-  // The value is inlined because SQLite does not use the partial index of reviewed anomalies for a bound parameter.
+  // The value is written into the SQL text. With a bound parameter, SQLite would not use the partial index of reviewed anomalies.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
   ...(routine === undefined ? [] : [[`is_routine = ${Number(routine)}`] as const]),
   ...optionalCondition(since, 'known_at >= ?'),

@@ -100,7 +100,10 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   return {
     onAirEvents,
     remove,
-    /** Makes the `recordedSince` filter treat the room's broadcasts that changed at or after `recordedAt` as changed at `correctedAt`. */
+    /**
+     * Raises the recording time that the `recordedSince` filter uses for the room's broadcasts. Times between `recordedAt` and
+     * `correctedAt` are changed to `correctedAt`.
+     */
     raiseRecordedAt: (roomId: string, recordedAt: string, correctedAt: string): void => {
       const correctedMs = Date.parse(correctedAt)
       for (const { id } of selectRecordedBetween.all(roomId, Date.parse(recordedAt), correctedMs)) {
@@ -133,8 +136,8 @@ export type BroadcastsWriter = ReturnType<typeof createBroadcastsWriter>
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
 /**
- * Returns true if the new events may affect a broadcast. Events have no effect if they arrived in order, did not re-create the room, and
- * have types that are irrelevant to broadcasts.
+ * Returns true if the new events may affect a broadcast. They cannot if all of the following are true: they arrived in order, they did not
+ * re-create the room, and their types are irrelevant to broadcasts.
  */
 const mayChangeBroadcasts = (
   { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,

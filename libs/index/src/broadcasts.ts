@@ -150,7 +150,7 @@ const createMatcher = (
     return Math.max(0, end - columns.from[broadcast]!) / 1000
   }
   const { status, minSeconds } = filter
-  // A missing time becomes NaN. Every comparison with NaN is false, so the negated comparisons below then pass.
+  // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
   // If a filter value does not occur in any broadcast, its string ID is -1, which matches nothing.
   const [roomId, owner, causeId] = [filter.roomId, filter.owner, filter.cause].map((text) =>

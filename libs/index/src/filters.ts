@@ -11,8 +11,8 @@ const indexes = {
 }
 
 /**
- * Builds the query for a page of rooms. It names the index explicitly, because SQLite assumes that a status matches about ten rooms and
- * would scan all rooms of that status instead of using a more selective index.
+ * Builds the query for a page of rooms. The query names its index explicitly, because SQLite assumes that only about ten rooms have any
+ * given status. It would therefore scan all rooms with that status instead of using a more selective index.
  */
 export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
   const sortField = sort.replace('-', '') as keyof typeof sortColumns
@@ -62,9 +62,9 @@ export const operationConditions = ({ status, roomId, requestedBy, since }: Oper
 ]
 
 /**
- * Builds the conditions that filter operations by status. With several statuses, the status index cannot return rows in order, so the unary
- * `+` stops SQLite from using it. Open operations are rare, so they have their own partial index. The other statuses are common, so
- * scanning another index finds them quickly.
+ * Builds the conditions that filter operations by status. If there are several statuses, the status index cannot return the rows in order,
+ * so a unary `+` is added to keep SQLite from using that index. Open operations are rare, so they have their own partial index. The other
+ * statuses are common, so scanning another index finds them quickly.
  */
 const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondition[] => {
   if (status.length === 1) {
@@ -75,7 +75,8 @@ const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondi
 }
 
 /**
- * Normalizes text so that a search ignores case and how accents are composed. It converts to uppercase because that maps each character
- * independently, so a substring remains a substring. Lowercase does not: the Greek sigma depends on its position in the word.
+ * Normalizes text so that a search ignores case and differences in how accented characters are encoded. It uses uppercase, because each
+ * character is then converted on its own, so a substring still matches afterward. This is not true of lowercase, in which the form of the
+ * Greek sigma depends on its position in the word.
  */
 export const normalizeForSearch = (text: string): string => text.normalize('NFC').toUpperCase()

@@ -21,7 +21,7 @@ const isRoomStream = (stream: string): boolean => stream.startsWith(roomStreamPr
 const selectRoomEvents = (events: readonly RecordedEvent[]): readonly RecordedEvent[] => events.filter(({ stream }) => isRoomStream(stream))
 
 interface SkewCorrection {
-  /** The earliest `recordedAt` that is out of order in a stream. */
+  /** The earliest out-of-order `recordedAt` in a stream. */
   readonly recordedAt: string
   /** The later time that the index uses instead. */
   readonly correctedAt: string
@@ -122,15 +122,16 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
         writeCheckpoint(checkpoint)
       }
     })
-    // Cache only the rooms that are updated incrementally. Most rooms written during a rebuild are inactive, so caching them wastes
-    // memory.
+    // Cache only the rooms that are updated incrementally. Most of the rooms that a rebuild writes are inactive, so caching them would
+    // waste memory.
     if (checkpoint) {
       builder.cache(compacted)
     }
   }
   /**
-   * Builds the index by writing each room in full when its first event appears. Applying events in log order would read and write a room
-   * again for most of its events. The checkpoint is written last, so an unfinished build is discarded on the next start.
+   * Builds the index. When a room's first event appears, the room's whole history is read and written at once. Applying events in log order
+   * instead would require reading and rewriting the room for almost every event. The checkpoint is written last, so an unfinished build is
+   * discarded on the next start.
    */
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
     const firstRevisions = new Map(
@@ -219,7 +220,10 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     reindex,
     remove: (stream) => removeStreams([stream]),
   })
-  /** Returns true during the initial build. The stream watcher must wait, because the build writes rooms beyond `indexedUpTo`. */
+  /**
+   * Returns true during the initial build. The stream watcher must wait until it ends, because the build also indexes events that come
+   * after `indexedUpTo`.
+   */
   const isBuilding = (): boolean => initialBuildEnd !== undefined && indexedUpTo < initialBuildEnd
 
   return {

@@ -14,7 +14,8 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent =
 
 /**
  * Stores a copy of the on-air events, ordered by room and time. They are needed to recompute on-air periods when a late event changes the
- * start or end of a broadcast. Create only one instance per database, because an instance does not notice another one's inserts.
+ * start or end of a broadcast. Create only one instance per database, because an instance does not notice rows that another instance
+ * inserts.
  */
 export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
@@ -22,8 +23,8 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)
   const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
-  // Most ledgers never record on-air events, and this flag saves them one query per broadcast. It is never reset, because the transaction
-  // that removes the last event may be rolled back.
+  // Most ledgers never record on-air events. For those ledgers, this flag avoids one query per broadcast. It is never reset, because the
+  // transaction that removes the last event may be rolled back.
   let mayHaveEvents = db.prepare('SELECT 1 FROM on_air_events LIMIT 1').get() !== undefined
   return {
     insert: (recorded: RecordedEvent): OnAirEvent => {

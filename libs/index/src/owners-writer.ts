@@ -3,8 +3,8 @@ import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState
 import type { TableWriter } from './room-change.js'
 
 /**
- * An account that at least one event mentions as a room's owner. The account may be missing from the current owner trail, yet still
- * appear as the owner in a query for what was known at an earlier time (`knownAt`).
+ * An account that at least one event mentions as a room's owner. Such an account may be missing from the current owner trail. It can still
+ * appear as the owner in a query that considers only the events known at an earlier time (`knownAt`).
  */
 interface NamedOwner {
   /** When the first event that mentions the account was recorded. */
@@ -23,8 +23,8 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
   const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
   const replaceNamedOwner = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
-  // A compacted state lacks the room's older events, which may show the same account as the owner. Extend the stored time range instead of
-  // replacing it. The newest ownership period always has the latest end.
+  // Extend the stored time range instead of replacing it. A compacted state lacks the room's older events, and the same account may have
+  // owned the room back then too. The newest ownership period always has the latest end.
   const extendNamedOwner = db.prepare(
     `INSERT INTO named_owners VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),

@@ -39,7 +39,10 @@ const unreportedListSql = `
   SELECT room_id AS roomId, event_id AS eventId, recorded_at AS foundAt FROM unreported_changes
   WHERE recorded_at > ? ORDER BY recorded_at DESC LIMIT ?`
 
-/** A page of room IDs in ascending order. `after` is the last ID of the previous page. That room does not have to exist anymore. */
+/**
+ * A request for a page of room IDs in ascending order. `after` is the last ID of the previous page, and may refer to a room that no longer
+ * exists.
+ */
 type RoomIdsRequest = { readonly limit: number; readonly after?: string | undefined }
 type OpenOperationsRequest = { readonly limit: number; readonly after?: Pick<Operation, 'requestedAt' | 'operationId'> | undefined }
 
@@ -90,12 +93,13 @@ export const createIndexQueries = (db: DatabaseSync) => {
     /** Lists the IDs of all rooms that have a vendor-reported event or an operation. */
     roomIds: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectRoomIds.all({ after, limit })),
     /**
-     * Counts the changes that reconciliation found after `since` and that no callback reported. `since` is RFC 3339 UTC with milliseconds.
+     * Counts the unreported changes (those without a callback) that reconciliation found after `since`, which is an RFC 3339 UTC timestamp
+     * with milliseconds.
      */
     summarizeUnreported: (since: string): UnreportedChangeSummary => ({
       ...(selectUnreportedSummary.get(since) as unknown as UnreportedChangeSummary),
     }),
-    /** Lists the changes that reconciliation found after `since` and that no callback reported, newest first. */
+    /** Lists the unreported changes (those without a callback) that reconciliation found after `since`, newest first. */
     listUnreported: (since: string, limit: number) => selectUnreportedChanges.all(since, limit) as unknown as readonly UnreportedChange[],
     /** Lists the rooms that are active according to the ledger. */
     activeRooms: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectActiveRooms.all(after, limit)),

@@ -16,7 +16,7 @@ export type TableWriter = (change: RoomChange) => void
 export class RoomIndexingError extends Error {
   override readonly name = 'RoomIndexingError'
   readonly stream: string
-  /** The log position of the event that failed. If that event is unknown, this is the position of the room's last event. */
+  /** The log position of the event that failed. If it is not known which event failed, this is the position of the room's last event. */
   readonly position: bigint
 
   constructor({ stream, position }: { readonly stream: string; readonly position: bigint }, cause: unknown) {

@@ -26,7 +26,10 @@ export const getEventRecordedAt = ({ metadata: { recordedAt }, foreign }: Record
 export interface RoomStateBuilderOptions {
   /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
   readonly cacheSize?: number
-  /** Returns true if a vendor response means "room not found", in which case the room needs reconciliation. Defaults to always false. */
+  /**
+   * Returns true if a vendor response means "room not found", in which case the room needs reconciliation. The default function always
+   * returns false.
+   */
   readonly isRoomNotFound?: (response: VendorAnswer) => boolean
   /** Controls how many events of each room stay in memory. */
   readonly compactionLimits?: CompactionLimits

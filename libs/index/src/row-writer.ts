@@ -44,7 +44,7 @@ export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) 
   }
 }
 
-/** The SQLite result codes TOOBIG, CONSTRAINT, and MISMATCH, which are caused by the data and not by the file. */
+/** The SQLite result codes TOOBIG, CONSTRAINT, and MISMATCH. They indicate a problem with the data being written, not with the file. */
 const invalidDataCodes = new Set([18, 19, 20])
 
 export const isDatabaseFailure = (error: unknown): boolean => {
@@ -73,7 +73,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     if (previous?.life === state.life) {
       return
     }
-    // The status is part of the primary key, so the upsert would not replace the row with the old status.
+    // The status is part of the primary key, so an upsert would leave the old row in place when the status changes.
     if (previous?.life?.status !== room.status) {
       deleteRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
     }

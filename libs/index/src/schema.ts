@@ -1,8 +1,8 @@
 import type { ReadModelSchema } from '#index/derived'
 
 /**
- * The columns that rooms are filtered by. They are stored apart from the JSON views and repeated in the indexes, because a search with
- * few matches scans all rooms. With these narrow rows, scanning 100,000 rooms takes tens of milliseconds instead of seconds.
+ * The columns that rooms are filtered by. A search with few matches scans all rooms, so these columns are stored separately from the large
+ * JSON views and are included in the indexes. Scanning 100,000 rooms then takes tens of milliseconds instead of seconds.
  */
 const filterColumns = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
 

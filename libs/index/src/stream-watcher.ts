@@ -32,7 +32,7 @@ const maxRechecksPerRound = 50
 
 /**
  * Tracks the room streams that cannot be indexed incrementally, because the server hides some of their events or because indexing failed.
- * These are called watched streams. Until the problem is resolved, the room is fully reindexed whenever its stream changes.
+ * These are called watched streams. Each change to a watched stream fully reindexes its room, until the problem is resolved.
  */
 export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, remove }: StreamWatcherDeps) => {
   // A null `checked_at` means that the stream has changed and must be reindexed.
@@ -123,7 +123,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     } else if (problem !== previous.problem) {
       logger?.info({ stream }, `Stream ${stream} is back to normal`)
     }
-    // If a stream has `$maxCount` set, every append hides its oldest event. Do not clear the caches for that, because clearing them on
+    // If `$maxCount` is set, every append hides the stream's oldest event. Do not clear the caches in that case, because clearing them on
     // every append would slow down all other rooms.
     const isSlidingWindow = streamsWithNewEvents.delete(stream) && problem === 'limited'
     return problem !== previous.problem || (problem !== null && firstRevision !== previous.firstRevision && !isSlidingWindow)

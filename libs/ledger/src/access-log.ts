@@ -81,13 +81,15 @@ export interface AccessLogEntry extends Pick<AccessRecord, 'method' | 'route' | 
   readonly cut: boolean
 }
 
-/** The maximum time by which timestamps in the stream can be out of order. Clocks differ between instances and can be adjusted. */
+/**
+ * The maximum amount by which timestamps in the stream can be out of order, because clocks differ between instances and can be adjusted.
+ */
 const maxClockSkewMs = 3_600_000
 
 /**
  * Reads the access log from newest to oldest. Only the part of the stream that can match the filter's time range is read.
  * @param before Only events below this revision are read. By default, reading starts at the end of the stream.
- * @returns The revision of every scanned event, with its entry if the event matches the filter.
+ * @returns One item for each scanned event. The item has the event's revision and, if the event matches the filter, its log entry.
  */
 async function* readAccesses(store: EventStore, filter: AccessFilter, before?: number) {
   const { from, to } = filter

@@ -15,7 +15,10 @@ interface Refusals {
   'idempotency-key-reused': object
   'not-in-quarantine': { readonly eventId: string }
   'still-not-recognised': { readonly why: string }
-  /** `roomIds` lists the rooms that still use the account, and would store its name again right after an erasure. */
+  /**
+   * `roomIds` lists the rooms that still use the account. New events in those rooms would store the account ID again right after an
+   * erasure.
+   */
   'account-in-use': { readonly roomIds: readonly string[] }
   'reason-names-account': object
   /** The account is the one that this service uses to call the vendor. */

@@ -100,7 +100,7 @@ export const createRoomLedger = (
   }
 
   return {
-    /** Returns the room with its full history. The time taken is proportional to the number of events, so queries use `queryTimeline`. */
+    /** Returns the room with its full history. This gets slower as the history grows, so queries use `queryTimeline` instead. */
     load,
 
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */

@@ -3,7 +3,7 @@ import { onAirStreamPrefix, roomStreamPrefix } from '#room'
 
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
 export const quarantinePrefix = 'callbackQuarantine-'
-/** Callbacks that do not change a room's state, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
+/** The prefix of the streams for callbacks that do not change a room, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
 export const allowlistedCallbackStreamPrefix = 'callbackKept-'
 /** The access log: audit reads and administrator actions. */
 export const accessLogStream = 'auditAccess'

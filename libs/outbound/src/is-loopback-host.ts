@@ -1,6 +1,6 @@
 /**
- * Checks whether a host name refers to this machine. Requests to such a host must bypass the proxy, which would otherwise connect to its
- * own machine.
+ * Checks whether a host name refers to this machine. Requests to such a host must bypass the proxy, because the proxy would connect to the
+ * machine that it runs on instead.
  * @param hostname A host name in the normalized form of `URL.hostname`.
  */
 export const isLoopbackHost = (hostname: string): boolean =>

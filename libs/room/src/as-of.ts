@@ -114,7 +114,7 @@ export interface RoomLifeSpan<T> {
   readonly life: number
   /** The events that took effect, in the order they occurred. */
   readonly placed: readonly RoomTimelineEntry<T>[]
-  /** The earliest time at which the room can have been created, or `null` if there is no known lower bound. */
+  /** The earliest time at which the room could have been created, or `null` if there is no known lower bound. */
   readonly earliestStart: string | null
   readonly end: SpanEnd
 }
@@ -293,8 +293,8 @@ export const hasExactChangeTime = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
- * True if a reconciliation check found this change, and the change started from `value`. For example, suppose that a check recorded a
- * change from Anna to Carla, and a late callback then reveals that Ben owned the room in between. The result is false for Ben.
+ * True if a reconciliation check found this change and recorded `value` as the previous value. For example, suppose that a check recorded a
+ * change from Anna to Carla, and a late callback then reveals that Ben owned the room in between. If `value` is Ben, the result is false.
  */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))

@@ -141,15 +141,15 @@ const getEnd = ({ end }: RoomLifeSpan<RecordedFact>): BroadcastEnd =>
   end && 'untilWithin' in end ? { endedAt: null, endedWithin: end.untilWithin } : { endedAt: end?.until ?? null }
 
 /**
- * Returns the time at which an event in the snapshot last changed a broadcast, measured by recording time. If the snapshot's last recorded
- * event arrived late, that event counts as a change regardless of its type.
+ * Returns the recording time of the last event in the snapshot that changed a broadcast. If the snapshot's last recorded event arrived
+ * late, it counts as such a change regardless of its type.
  */
 const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: readonly RecordedFact[]): string =>
   facts.some(({ revision, metadata }) => revision < last.factRevision && metadata.occurredAt > until)
     ? maxTimestamp(toldAt, last.heardAt)
     : toldAt
 
-/** Returns the time at which the last event that affects a broadcast was recorded, or `previous` if that is later. */
+/** Returns the recording time of the last event that affects a broadcast. If `previous` is later, returns `previous` instead. */
 export const getLastBroadcastChangeTime = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
   // A reconciliation check of a room that never existed does not belong to any broadcast.
   const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
@@ -193,7 +193,7 @@ const buildOwnerTimes = (
     }
     const from = isKnownFromFirstFact ? since : knownSince
     coveredUntil = getLastKnownTime(owner)
-    // If the room was destroyed at an unknown time, list its last owner even if the known part of that ownership has zero length.
+    // If the room was destroyed at an unknown time, list its last owner even if the confirmed duration of that ownership is zero.
     addPeriod(value, from, coveredUntil, untilWithin !== undefined && owner === owners.at(-1))
   }
   if (owners.length === 0 && includeLastOwner) {

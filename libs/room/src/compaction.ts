@@ -17,7 +17,8 @@ import { wasOwnerChangeRequested } from './unreported-changes.js'
 /** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {
   /**
-   * The minimum number of recent events to retain. Most late events belong among these, so they can be applied without the full history.
+   * The minimum number of recent events to retain. Most late events fall within this range, so they can be applied without loading the full
+   * history.
    */
   readonly min: number
   /** Compaction runs once the room has this many events after its snapshot. */
@@ -95,8 +96,9 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
 }
 
 /**
- * Limits for rooms with a long history, which is expensive to reload when an event arrives late. If such a room changes many times per
- * second, the usual number of retained events covers too short a time. Compaction therefore retains the events of the last few seconds.
+ * Compaction limits for rooms with a long history. Reloading such a room is expensive, and is required if a late event predates the
+ * retained events. In a busy room, the usual number of retained events covers very little time, so compaction also retains the events of
+ * the last few seconds.
  */
 const longRoomLimits = { minEvents: 1_000, recentMs: 5_000, maxRecentFacts: 128 }
 
@@ -203,8 +205,8 @@ const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: RoomTimelineEntr
 })
 
 /**
- * Returns the operations that compaction must retain, starting with the oldest operation that may still change or that the room's API
- * response uses. All later operations are retained too, because they can affect whether that operation is confirmed.
+ * Returns the operations that compaction must retain. The first is the oldest operation that may still change or is needed for the room's
+ * API response. All later operations are retained too, because they can affect whether that operation is confirmed.
  */
 const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)

@@ -282,7 +282,7 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   if (!operation || operation.status === 'rejected') {
     return []
   }
-  // Ignore a success response if the vendor has already responded, unless the first response was ambiguous and left the operation
+  // Ignore a success response if the vendor has already responded. The exception is an operation that an ambiguous first response left
   // unresolved.
   if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
     return []

@@ -5,7 +5,7 @@
 import type { EmptiedLives, RoomState } from './room-state.js'
 import { initialLifecycle, type LifecycleState } from './timeline.js'
 
-/** The event type that replaces an event's original type when the retention policy deletes its content. */
+/** The type that an event is given when the retention policy deletes its content. */
 export const emptiedEventType = 'Emptied'
 /**
  * The type of the event that is appended to a room's stream when the retention policy deletes the content of old events. It identifies the
@@ -21,7 +21,7 @@ export type EmptiedEventData = {
   readonly until: string
 }
 
-/** Returns the broadcast number and open status that a room had just before the first event in `RoomState.facts`. */
+/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
 export const getInitialLifecycle = ({ snapshot, emptied }: Pick<RoomState, 'snapshot' | 'emptied'>): LifecycleState =>
   snapshot?.from ?? emptied ?? initialLifecycle
 

@@ -209,13 +209,13 @@ export interface CallbackEvidence {
   /** The body of the callback, or an empty string if the body was erased. */
   readonly body: string
   /**
-   * The callback's `RoomId`. It is saved when the body of a callback that produced no room event is erased, so that a later import can
-   * recognize and skip the callback.
+   * The callback's `RoomId`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and
+   * skip the callback.
    */
   readonly roomId?: string
   /**
-   * The callback's `EventTime`. It is saved when the body of a callback that produced no room event is erased, so that a later import can
-   * recognize and skip the callback.
+   * The callback's `EventTime`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize
+   * and skip the callback.
    */
   readonly eventTime?: string
   /** The rest of the HTTP request. Stored only if callback forwarding is enabled. */

@@ -160,7 +160,7 @@ const extractFindings = (operation: PendingOperation, fact: RecordedFact): reado
     return findings
   }
   const provenFields = fact.type === 'RoomObserved' && isGone ? [] : ['created']
-  // A later update hides the value that a field had at creation, so assume that the field had the requested value.
+  // Once a field has been updated, its value at creation can no longer be checked, so assume that it had the requested value.
   const updatedFields = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
   return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)]
 }
@@ -258,8 +258,8 @@ const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string,
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
 /**
- * True if the room that the operation targeted was not yet gone at time `at`. Always false if `at` is undefined. For a destroy command, the
- * end of the room is not checked.
+ * True if the room that the operation targeted had not yet ended at time `at`. Always false if `at` is undefined. For a destroy command, it
+ * does not matter whether the room had ended.
  */
 const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
   const end = getFindingTime(operation, lifeEnded)

@@ -1,4 +1,7 @@
-/** Selects the events whose content the retention policy deletes when a room ID has been reused and its oldest broadcasts have expired. */
+/**
+ * Selects the events whose content the retention policy must delete. This applies when a room ID has been reused and its oldest broadcasts
+ * have expired.
+ */
 import { groupByRoomLife, type RoomLifeSpan } from './as-of.js'
 import { getInitialLifecycle, type EmptiedEventData } from './emptied-lives.js'
 import { isFact, type RecordedFact, type RoomEvent } from './events.js'

@@ -19,7 +19,7 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
   const lowestRevisionByLife = new Map<number, number>()
-  // Returns true if an event was recorded after a newer event of the same broadcast. Call this function from the newest event to the
+  // Returns true if an event was recorded after a newer event of the same broadcast. Call this function for each event, from newest to
   // oldest.
   const trackAndCheckLate = (life: number, revision: number): boolean => {
     const lowest = lowestRevisionByLife.get(life) ?? Infinity

@@ -10,10 +10,10 @@ export interface KnownOwnerPeriod {
   readonly to: number | null
 }
 
-/** Returns the latest time at which a broadcast can have started, in Unix milliseconds. */
+/** Returns the latest time at which a broadcast could have started, in Unix milliseconds. */
 export const getLatestBroadcastStart = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
 
-/** Returns the earliest time at which a broadcast can have ended, in Unix milliseconds, or `null` if it is still live. */
+/** Returns the earliest time at which a broadcast could have ended, in Unix milliseconds, or `null` if it is still live. */
 export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | null => {
   if (broadcast.status === 'live') {
     return null

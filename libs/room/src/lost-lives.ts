@@ -14,8 +14,8 @@ const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time)
 
 /**
  * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
- * at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`, because a late receipt time could
- * just mean that the callback for the first destruction was delayed.
+ * at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
+ * delayed report of the first destruction.
  * @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
  */
 export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {

@@ -46,10 +46,10 @@ export interface Observation extends ObservedRoom {
 /**
  * Decides what to store for a reconciliation check: an event for each change that no callback reported, followed by `RoomObserved`.
  *
- * Nothing is stored if the check contradicts an event that was recorded while the request was in flight, and would be ordered after that
- * event. The vendor's response may be stale, so the caller should check again.
+ * An event may be recorded while the request to the vendor is in flight. If the check contradicts that event and would sort after it,
+ * nothing is stored. The vendor's response may be stale, so the caller should check again.
  *
- * Unless an operation is waiting for the result, nothing is stored in these cases either:
+ * Nothing is stored in the following cases either, unless an operation is waiting for the result:
  * - The check finds nothing new, and `needsReconciliation` is false for the room.
  * - The room was created, destroyed, or checked again while the request was in flight.
  *
@@ -125,8 +125,8 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
 }
 
 /**
- * True if the vendor returned a value for a field whose value was unknown. This does not prove that the field changed, so the value is
- * stored in `RoomObserved` without a separate change event.
+ * True if the vendor's response includes a field that the ledger had no value for. This does not prove that the field changed, so the value
+ * is stored in `RoomObserved` without a separate change event.
  */
 const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
@@ -230,8 +230,8 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
 }
 
 /**
- * True if the room needs another reconciliation check, because a new event contradicts a recent check and is dated just before it. For
- * example, a check at 10:00:01 found Anna as the owner, and a callback dated 10:00:00 then reports Ben. The two timestamps come from
+ * True if the room needs another reconciliation check, because a new event contradicts a recent check but has a slightly earlier timestamp.
+ * For example, a check at 10:00:01 found Anna as the owner, and a callback dated 10:00:00 then reports Ben. The two timestamps come from
  * different clocks, so the callback may actually be newer.
  */
 export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
@@ -244,7 +244,8 @@ export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life
     if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) {
       return false
     }
-    // If the vendor's clock is ahead, `getCheckEventTime` may have moved the check's timestamp forward. Use the earlier of the two times.
+    // If the vendor's clock is ahead, `getCheckEventTime` may have moved the check's timestamp forward. Use the check's recording time if
+    // that is earlier.
     const checkedAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
     return Date.parse(checkedAt) - Date.parse(occurredAt) <= clockToleranceMs
   })

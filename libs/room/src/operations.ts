@@ -117,8 +117,8 @@ export const evolveOperations = (operations: readonly Operation[], event: RoomEv
 }
 
 /**
- * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so unrelated
- * events are skipped wherever they cannot affect an operation's result.
+ * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so each
+ * operation skips the events that cannot affect its result.
  */
 export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
   let fullyFolded: readonly Operation[] | undefined
@@ -229,8 +229,8 @@ const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimited
 const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = withPlausibleTime(event.metadata)
   const isCheck = event.type === 'RoomObserved'
-  // A linked reconciliation check does not always confirm the operation. Earlier releases also linked checks that showed that the operation
-  // had failed, and those events may still be in the store.
+  // A reconciliation check that is linked to an operation does not always confirm it. Earlier releases also linked a check if it showed
+  // that the operation had failed, and those events may still be in the store.
   if (isCheck && isOperationContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }
@@ -257,8 +257,10 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
 }
 
 /**
- * True if a reconciliation check shows that an operation was not carried out. That is the case if a requested field has a different value,
- * no event since the request showed the requested value, and none of our later commands explains the current value.
+ * True if a reconciliation check shows that an operation was not carried out. Three conditions must hold:
+ * - A requested field has a different value.
+ * - No event since the request has shown the requested value.
+ * - None of our later commands explains the current value.
  *
  * Some later events prove that an operation was carried out, regardless of what the check shows:
  * - `RoomCreated` proves that a destroy command succeeded, and `RoomDestroyed` proves that a create command succeeded.

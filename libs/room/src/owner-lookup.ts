@@ -15,8 +15,8 @@ import {
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | ({ readonly is: 'owned'; readonly owner: string } & TimeInterval)
   /**
-   * The owner was one of the candidates, or an account that was never reported. `firstHeard` is true if the first candidate is the earliest
-   * known owner of the broadcast, and may not have owned the room yet.
+   * The owner was one of the candidates, or an account that was never reported. `firstHeard` is true if the first candidate is the
+   * broadcast's earliest known owner, who may have become the owner only after the requested time.
    */
   | ({ readonly is: 'uncertain'; readonly candidates: readonly string[]; readonly firstHeard: boolean } & TimeBounds)
   /** The room may already have been destroyed. */
@@ -52,8 +52,8 @@ export const findOwnerAt = (
 /**
  * Finds the room's owner at time `at` without loading the room's full history.
  * @param items Consecutive owner trail entries. They must include the last entry that starts at or before `at`, and the next two entries.
- * @param nearbyFacts The facts around `at`, in time order. They must go back to the first fact of the room's life (creation to destruction)
- *   that was in progress at that time.
+ * @param nearbyFacts The facts around `at`, in time order. They must go back to the first fact of the broadcast that was in progress at
+ *   that time.
  */
 export const findOwnerInTrail = (
   items: readonly OwnerTrailItem[],
@@ -126,8 +126,8 @@ const explainMissingOwner = (
 }
 
 /**
- * Returns the nearest events before and after `at` that suggest that a destroyed room was re-created without a create callback. An earlier
- * event is ignored if the room was reported as gone again by `at`.
+ * Finds signs that a destroyed room was re-created without a create callback. Returns the nearest such events before and after `at`. The
+ * event before `at` is ignored if the room had been reported as gone again by that time.
  */
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
   const lifeFacts = placed.filter(({ life }) => life === endedLife)

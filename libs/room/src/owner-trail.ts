@@ -192,8 +192,8 @@ const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Verdict => 
 const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Verdict => hasPassed(until, untilWithin, at) ?? 'no'
 
 /**
- * Checks whether a point in time had been reached by `at`. The point is given either exactly (`time`) or as a range (`bounds`). Returns
- * undefined if both are missing.
+ * Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
+ * both are missing.
  */
 const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: string): Verdict | undefined => {
   if (time !== null) {

@@ -56,8 +56,8 @@ export interface RoomActors {
 }
 
 /**
- * A summary of the events that `compactRoom` removed from a room's state. An old event stays in `RoomState.facts` if later events depend
- * on it. For example, an owner change needs the previous owner's event in order to end that owner's period.
+ * A summary of the events that `compactRoom` removed from a room's state. An old event stays in `RoomState.facts` if later events depend on
+ * it. For example, the event that reported the previous owner is kept, so that an owner change can end that owner's period.
  */
 export interface RoomSnapshot {
   /** The snapshot covers all events that occurred at or before this time (RFC 3339). */
@@ -71,8 +71,8 @@ export interface RoomSnapshot {
   /** The revision and recording time of the last recorded event that the snapshot covers. */
   readonly last: Pick<RoomState, 'factRevision' | 'heardAt'>
   /**
-   * Events whose vendor timestamp was too far in the future and is later than `until`. They are retained so that a retry of the same
-   * callback is still recognized as a duplicate once that timestamp has become plausible.
+   * Events with an implausible vendor timestamp that is later than `until`. That timestamp becomes plausible as time passes. The events are
+   * retained so that a retry of the same callback is still recognized as a duplicate then.
    */
   readonly misdated: readonly RecordedFact[]
   readonly isBackfilled: boolean
@@ -85,8 +85,8 @@ export interface RoomSnapshot {
 }
 
 /**
- * The lifecycle state of a room at the end of the broadcasts that the retention policy removed. For example, if broadcasts 1 and 2 were
- * removed, `life` is 2, so the next broadcast keeps the number 3.
+ * A room's lifecycle state after the last broadcast that the retention policy removed. For example, if broadcasts 1 and 2 were removed,
+ * `life` is 2, so the next broadcast keeps the number 3.
  */
 export interface EmptiedLives extends LifecycleState {
   readonly isOpen: false
@@ -98,7 +98,7 @@ export class FullHistoryRequiredError extends Error {
   override readonly name = 'FullHistoryRequiredError'
 }
 
-/** The state folded from the stream of one room ID. It is immutable plain data, which the room index stores as JSON. */
+/** The state of a room, folded from the events in its stream. It is immutable plain data, which the room index stores as JSON. */
 export interface RoomState {
   /** The snapshot of older events. Set only if the state has been compacted. */
   readonly snapshot?: RoomSnapshot

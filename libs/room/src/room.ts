@@ -94,7 +94,8 @@ export const isBackfilled = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'sna
   snapshot?.isBackfilled === true || facts.some(({ backfilled }) => backfilled !== undefined)
 
 /**
- * Returns the revision and recording time of the most recently recorded fact. Returns `previous` if it is more recent than all of `facts`.
+ * Returns the revision and recording time of the most recently recorded fact. If `previous` is more recent than all of `facts`, it is
+ * returned instead.
  */
 export const findLastRecordedFact = (
   facts: readonly RecordedFact[],
@@ -203,8 +204,8 @@ export const tryAppendToTimeline = (
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // Rebuild the timeline if the room was created in the same second and its creation time has no milliseconds. That `RoomCreated` event
-    // may belong after this `RoomDestroyed` event. The search stops at the first event from an earlier second.
+    // Rebuild the timeline if a `RoomCreated` event in the same second has a timestamp without milliseconds. That event may belong after
+    // this `RoomDestroyed` event. The search stops at the first event from an earlier second.
     const second = occurredAt.slice(0, 19)
     const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreateEvent(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
@@ -314,8 +315,8 @@ export const getLifeStatistics = (
 }
 
 /**
- * Builds the API representation of a room, which is used both on its own and in lists. `revision` is the revision of the last
- * vendor-reported event.
+ * Builds the API representation of a room, for both single-room responses and lists. `revision` is the revision of the last vendor-reported
+ * event.
  * @returns The room, or undefined if no event shows that it ever existed.
  */
 export const toRoomView = (roomId: string, state: RoomState) => {

@@ -5,7 +5,10 @@
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
 import { findUnreportedRecreationIndex } from './lost-lives.js'
 
-/** The fields that determine an event's position in the timeline. Projection entries include them, and `summarizeFact` extracts them. */
+/**
+ * The fields that determine an event's position in the timeline. Projection entries include these fields, and `summarizeFact` extracts them
+ * from a stored event.
+ */
 export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
   readonly eventId: string
   readonly type: string
@@ -132,7 +135,7 @@ export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
 /**
  * Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
- * lost create callback, which requires later events. `buildRoomTimeline` handles that case.
+ * lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
  */
 export const createNextTimelineEntry = <T>(
   { life, isOpen }: LifecycleState,
@@ -315,7 +318,7 @@ interface Chain {
 
 /**
  * Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
- * gap. If several orders are equally good, the order that avoids a gap at the earliest step wins. Remaining ties keep the input order.
+ * gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
  * @param owner The owner before the changes, if known.
  * @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
  */

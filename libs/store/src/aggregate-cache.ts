@@ -19,8 +19,8 @@ export interface CacheEntry<State> {
   /**
    * The newest state that is known to match the stored events. The next read of the stream continues from this state.
    *
-   * It can be older than `latest` only on EventStoreDB, which does not report whether it ignored an append as a duplicate. If it did,
-   * another process may have stored different content under the same event IDs.
+   * This state can be older than `latest` only on EventStoreDB, which does not report whether it ignored an append as a duplicate. If the
+   * append was ignored, another process may have stored different content under the same event IDs.
    */
   readonly confirmed: VersionedState<State>
   /** Compaction is postponed until the stream reaches this revision, because the full history was needed recently. */
@@ -28,8 +28,9 @@ export interface CacheEntry<State> {
 }
 
 /**
- * After a full state has been needed, it stays uncompacted until the stream has grown by this factor. Out-of-order events arrive in bursts,
- * so the full state is likely to be needed again soon. Longer streams stay uncompacted for longer, because they cost more to reload.
+ * Once a stream's full history has been loaded, compaction is postponed until the stream has grown by this factor. Out-of-order events
+ * arrive in bursts, so the full state is likely to be needed again soon. Longer streams stay uncompacted for longer, because they cost more
+ * to reload.
  */
 const keepFullGrowthFactor = 1.125
 

@@ -6,7 +6,10 @@ import type { RecordedEvent } from './event.js'
 
 export interface AggregateLoaderOptions<State> extends AggregateDefinition<State> {
   readonly store: EventStore
-  /** Called once for each stream whose events before `revision` have been removed, for example by EventStoreDB's retention settings. */
+  /**
+   * Called once for each truncated stream. The events before `revision` have been removed, for example by EventStoreDB's retention
+   * settings.
+   */
   readonly onTruncated?: (stream: string, revision: number) => void
 }
 

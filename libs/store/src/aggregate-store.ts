@@ -38,7 +38,7 @@ export interface CommandOptions {
    * true.
    */
   readonly verifyAuthor?: boolean
-  /** A hint that the stream is probably empty. On a cache miss, the stream is then read only if the append conflicts. Default: false. */
+  /** A hint that the stream is probably empty. If set, a cache miss does not cause a read unless the append conflicts. Default: false. */
   readonly isNew?: boolean
   /**
    * On a cache miss, runs the command on the state from `guessState`, and reads the stream only if the append conflicts. Default: false.
@@ -72,7 +72,8 @@ interface Proposal<State, Result> {
 type AppendSuccess = Extract<AppendResult, { readonly ok: true }>
 
 /**
- * The stream is read again once the cached state includes more than this many events that were not read back. See `CacheEntry.confirmed`.
+ * The maximum number of appended events that the cached state may include without reading them back. Beyond this limit, the stream is read
+ * again. See `CacheEntry.confirmed`.
  */
 const maxUnconfirmedEvents = 50
 
@@ -235,8 +236,8 @@ export class AggregateStore<State> {
       return { ...(await this.#loader.loadFullForCommand(stream)), result, appended }
     }
     // EventStoreDB does not report whether it deduplicated the append, so the new state stays unconfirmed until the stream is read again.
-    // A guessed state may still contain data that another instance has erased. Later reads therefore continue from a guessed state only if
-    // it is compacted, which means that the stream is long and would be slow to read in full.
+    // That read normally does not start from a guessed state, which may contain data that another instance has erased. The exception is a
+    // compacted state, because its stream is long and would be slow to read in full.
     const isBasisConfirmed = !isGuess || this.#compaction.isCompacted(basis.state)
     const confirmed =
       idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? (isBasisConfirmed ? basis : this.#loader.empty))
@@ -261,8 +262,8 @@ export class AggregateStore<State> {
     }
     const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
 
-    // If the read ended before the revision that the conflict reported, the stream was truncated. The next append must still use the
-    // reported revision as its expected revision.
+    // If the read ended before the revision that the conflict reported, the stream was truncated. The next append must still expect the
+    // revision from the conflict.
     if (current.revision < actualRevision) {
       this.#loader.reportTruncated(stream, actualRevision + 1)
       return { ...current, revision: actualRevision }

@@ -53,12 +53,13 @@ const conflict: AppendCheck = { kind: 'conflict' }
 /**
  * Applies EventStoreDB's rules for expected revisions and retries.
  *
- * - If the stream has grown past the expected revision, the append is a retry when exactly these IDs directly follow that revision.
+ * - If the stream has grown past the expected revision, the append is a retry only if the events right after that revision have exactly the
+ *   same IDs.
  * - If the expectation is met (`any`, `exists`, or the current revision), the append is a retry when all its events are already stored,
  *   consecutively and in the same order. A mix of stored and new events is a conflict.
  *
- * EventStoreDB differs in one case. If the current revision is expected, it writes existing IDs a second time. This does not affect
- * retries, because they always use the original expected revision.
+ * EventStoreDB differs in one case. If the expected revision is the stream's current revision, it stores duplicate IDs a second time. This
+ * does not affect retries, because they always use the original expected revision.
  *
  * @param head The revision of the stream's last event, or -1 if the stream is empty.
  * @param storedRevisions For each event to append, the revision at which the stream already contains its ID.

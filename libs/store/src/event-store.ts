@@ -77,8 +77,8 @@ export interface LogBatch {
    */
   readonly reconfigured?: readonly string[]
   /**
-   * Describes the rewrites of events at or before `position`. The subscriber may already have received the old versions of those events.
-   * Not all stores set this field. With those that do not, the code that rewrites events must notify the subscribers itself.
+   * Describes the rewrites of events at or before `position`. The subscriber may already have received the old versions of those events. If
+   * a store does not set this field, the code that rewrites events must notify the subscribers itself.
    */
   readonly rewritten?: RewriteSummary
 }
@@ -131,7 +131,7 @@ export interface EventLog {
   /** Returns the newest event across all streams whose name starts with one of the prefixes, if there is one. */
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
-  /** Checks whether the stream contains an event with this ID. Not implemented by stores that would have to read the whole stream. */
+  /** Checks whether the stream contains an event with this ID. Absent if the store would have to read the whole stream to find out. */
   hasEvent?(stream: string, id: string): boolean
 
   /** Returns true if the last read of the stream found it permanently deleted. Absent if the store never deletes streams. */

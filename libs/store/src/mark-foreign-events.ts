@@ -5,7 +5,7 @@ import type { RecordedEvent } from './event.js'
  * Validates every event that is read from a store, and sets `foreign` on the invalid ones. Invalid events are not dropped, because they
  * still occupy a revision in their stream and must be covered by the audit log.
  *
- * @param findDefect Returns why the ledger cannot have written the event, or undefined if the event is valid.
+ * @param findDefect Returns the reason why the event could not have come from the ledger, or undefined if the event is valid.
  */
 export const markForeignEvents = <Store extends EventLog>(
   store: Store,

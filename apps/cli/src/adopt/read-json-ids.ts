@@ -46,8 +46,8 @@ const parseJson = (json: string): unknown => {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /**
- * Flattens parsed JSON into a list of items. An object is treated as a wrapper if it has no room ID and contains exactly one array or
- * object.
+ * Flattens parsed JSON into a list of items. An object is treated as a wrapper around the list if it has no room ID and contains exactly
+ * one array or object.
  */
 const listItems = (value: unknown): readonly unknown[] => {
   if (Array.isArray(value)) {

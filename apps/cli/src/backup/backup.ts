@@ -51,7 +51,7 @@ const writeBackup = async (ledgerFile: string, keyFile: string, directory: strin
     if (keyProblem !== undefined) {
       throw new UserError(`AUDIT_SIGNING_KEY_FILE: ${keyFile} ${keyProblem}`)
     }
-    // Only warn if the ledger conflicts with its checkpoints. The backup is still useful as evidence.
+    // If the ledger conflicts with its checkpoints, print a warning and continue. The backup is still useful as evidence.
     const { problem } = await inspectAuditLog(log, merkleTreeStreams)
     if (problem !== undefined) {
       printError(`Warning: ${problem}.`)

@@ -15,8 +15,8 @@ import { printError } from '../run-command.js'
 import type { ReplacedLedger } from './replaced-ledger.js'
 
 /**
- * Records the restore in a temporary copy of the backup, before that copy becomes the live ledger. The service signs a checkpoint that
- * covers the record when it next starts.
+ * Appends a restore record to a temporary copy of the backup, before that copy becomes the live ledger. On its next start, the service
+ * signs a checkpoint that covers the record.
  */
 export const recordRestore = async (
   settings: Settings,

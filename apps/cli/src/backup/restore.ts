@@ -54,7 +54,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
 
-  // Print the comparison now. If a later step is interrupted, a second run no longer has the replaced ledger to compare with.
+  // Print the lost erasures now. If a later step is interrupted, a second run cannot list them, because the old ledger has been moved away.
   print(`${lostErasures}\n`)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseReplacedDataDirectory(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
@@ -87,7 +87,7 @@ const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger
     if (!existsSync(directory)) {
       mkdirSync(resolve(directory, '..'), { recursive: true })
       mkdirSync(directory, { mode: 0o700 })
-      // The original directory is gone, so assume that the service runs as the user who owns the backup.
+      // The directory did not exist, so its previous owner is unknown. Assume that the service runs as the user who owns the backup.
       transferDirectoryOwnership(directory, statSync(backupLedger))
     }
   }

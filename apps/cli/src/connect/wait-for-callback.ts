@@ -36,9 +36,10 @@ interface CallbackState {
 }
 
 /**
- * Returns true if a callback arrived after the given state was fetched. Comparing with `serviceTime` rules out old callbacks that another
- * instance reports. `serviceTime` has only one-second precision, so comparing with `lastReceivedAt` rules out an earlier callback in the
- * same second.
+ * Returns true if a callback arrived after the given state was fetched. The callback must pass two checks:
+ * - It is not older than `serviceTime`. This rules out an old callback that another instance reports.
+ * - It is newer than `lastReceivedAt`. This rules out an earlier callback in the same second, because `serviceTime` has only one-second
+ *   precision.
  */
 const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackState): boolean =>
   receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= serviceTime

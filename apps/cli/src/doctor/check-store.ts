@@ -21,8 +21,8 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     if (accessProblem !== undefined) {
       return [createErrorFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
-    // Do not open a missing database file, because that would create it. However, if the companion `-head` file still exists, the database
-    // was lost, so open the store and let it report the loss.
+    // Do not open a missing database file, because opening it would create it. The exception is when its companion `-head` file still
+    // exists. That means the database was lost, so open the store and let it report the loss.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
       const otherLedger = await detectMisplacedLedger(settings)
       if (otherLedger) {
@@ -69,7 +69,7 @@ const remedies: Partial<Record<StoreFileErrorReason, string>> = {
   inaccessible: 'check the disk and the owner of the file',
 }
 
-/** Checks whether the process that has locked the database file is the running service, in which case the lock is not a problem. */
+/** Checks whether the running service is the process that has locked the database file. If so, the lock is not a problem. */
 const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
   const url = getLocalUrl(host, port)
   const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
@@ -86,7 +86,7 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
     return (await projections.status()).map(toProjectionFinding)
   } catch (error) {
     const { name, message } = error as Error
-    // This error's message already names the setting.
+    // The message of a `ProjectionRequestRejectedError` already names the setting, so it needs no prefix.
     return [createErrorFinding('projections', name === 'ProjectionRequestRejectedError' ? message : `EVENT_STORE_URL: ${message}`)]
   }
 }

@@ -48,7 +48,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, recordOnAir, isPlausible: isPlausibleTime })
   const stamp = { sdkAppId, now }
   const streams = new OnAirStreams(store, ledger, stamp)
-  // An import has no background work that could fail. All of its errors are thrown.
+  // `onError` does nothing, because an import has no background work that could fail. All errors are thrown to the caller.
   const extension = recordOnAir ? new OnAirRecorder({ store, ledger, streams, stamp, onError: () => undefined }) : undefined
   // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, extension, scheduleReconcile: () => undefined })

@@ -61,8 +61,8 @@ export type RejectedLine = Readonly<{ line: number; why: string; text: string }>
 
 /**
  * Opens the file that lists the rejected lines.
- * @param savedBytes the file's size when progress was last saved. Later content is left over from an interrupted run and will be
- * rewritten.
+ * @param savedBytes the file's size when progress was last saved. Anything beyond that size is left over from an interrupted run, and is
+ *   discarded.
  */
 export const openRejectedLinesFile = (file: string, savedBytes: number) => {
   const path = `${file}.rejected`

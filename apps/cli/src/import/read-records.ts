@@ -122,8 +122,8 @@ const isBlankOrComment = (line: string): boolean => /^\s*($|#|\/\/)/.test(line)
 const maxTitleLines = 50
 
 /**
- * Rejects a file in which other text precedes a JSON array or a pretty-printed object. Read line by line, such a file would be imported
- * only in part.
+ * Rejects a file in which other text precedes a JSON array or a pretty-printed object. Such a file would be read line by line, so only part
+ * of it would be imported.
  */
 const assertNoDocumentBelowTitle = async (file: string): Promise<void> => {
   let previousLine = ''

@@ -71,8 +71,8 @@ const acquireLock = async (lockPath: string): Promise<() => void> => {
       mkdirSync(lockPath)
       return () => rmdirSync(lockPath)
     } catch (error) {
-      // Continue without a lock if the lock cannot be created. A writable keys file can be in a read-only directory, such as when the file
-      // is mounted into a container.
+      // Continue without a lock if the lock cannot be created. The keys file may be writable even though its directory is read-only, for
+      // example if the file is mounted into a container.
       if (getErrorCode(error) !== 'EEXIST') {
         return () => undefined
       }

@@ -27,9 +27,9 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
     scanSource(sourceLog(), target.engine, advance),
   )
   await assertGapsAcknowledged(source, gaps)
-  // A source that contains only unrelated streams is not a ledger, so it may be copied into a store that already contains a ledger.
+  // A source without any of the ledger's streams is not a ledger. It can therefore be copied into a store that already contains one.
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
-  // The audit proofs cover the ledger's streams, so the target must not have extra events in those streams.
+  // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
 
@@ -128,10 +128,10 @@ async function* filterByPrefix(events: AsyncIterable<RecordedEvent>, isWanted: (
 /**
  * Copies events in order, with their IDs, data, and metadata unchanged.
  *
- * Each append is acknowledged before the next is sent. Concurrent appends to different streams can reach EventStoreDB's log in any
- * order (in a test with 4 in flight, 35 of 3,000 were reordered), and the audit proofs depend on the log order. Only consecutive
- * events of one stream are batched. Each append states its expected revision, so one that was written but not acknowledged before a
- * crash is detected instead of duplicated.
+ * Each append is acknowledged before the next is sent. Concurrent appends to different streams can reach EventStoreDB's log in any order
+ * (in a test with 4 in flight, 35 of 3,000 were reordered), and the audit proofs depend on the log order. Only consecutive events of one
+ * stream are batched. Each append states its expected revision, so an append is not duplicated if a crash occurred before it was
+ * acknowledged.
  *
  * @throws UserError if another client writes to the target, or if the target cannot store an event
  */
@@ -152,7 +152,7 @@ export const copyLog = async (
     if (!result.ok) {
       throw new UserError(describeConflict(batch[0]!, result.actual))
     }
-    // EventStoreDB allows appending to a deleted stream with `noStream`, but the revision numbers continue instead of restarting at 0.
+    // EventStoreDB accepts a `noStream` append to a deleted stream, but it continues the old revision numbers instead of restarting at 0.
     if (result.revision !== revision + batch.length - 1) {
       throw new UserError(`Stream ${stream} was previously deleted in the target.`)
     }

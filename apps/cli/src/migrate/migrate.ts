@@ -124,6 +124,6 @@ const isSameStore = (from: EventStoreSettings, to: EventStoreSettings): boolean 
     return false
   }
   const [fromStats, toStats] = [from.path, to.path].map((path) => statSync(path, { throwIfNoEntry: false, bigint: true }))
-  // Compare inodes, because two paths can link to the same file.
+  // Compare inodes, because two different paths can refer to the same file through a link.
   return fromStats && toStats ? fromStats.dev === toStats.dev && fromStats.ino === toStats.ino : resolve(from.path) === resolve(to.path)
 }

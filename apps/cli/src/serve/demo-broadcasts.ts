@@ -5,7 +5,7 @@ type Owners = Readonly<Record<string, number>>
 type Totals = readonly [viewers: number, giftsSent: number, giftCoins: number, giftSenders: number, likes: number]
 
 interface Extras {
-  /** A co-host's account, and when the co-host joined and left, in minutes since the start of the broadcast. */
+  /** A co-host's account, and the times at which the co-host joined and left. Times are minutes since the start of the broadcast. */
   readonly coHost?: readonly [account: string, from: number, to: number]
   /** The host left early, and the vendor closed the empty room after its idle period. */
   readonly hostLeftEarly?: true

@@ -10,8 +10,8 @@ const rooms = [
 ]
 
 /**
- * Seeds a new sandbox with a few rooms and some activity, and imports two weeks of past broadcasts. Does nothing if the ledger already
- * has rooms or no API key is available.
+ * Seeds a new sandbox with a few rooms and some activity, and imports two weeks of past broadcasts. Does nothing if the ledger already has
+ * rooms, or if no API key is available.
  * @returns the ID of a room to use in examples
  */
 export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined): Promise<string> => {

@@ -48,8 +48,8 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
   const child = fork(sandboxEntry, {
     // Drop `--inspect`, because the service already uses the debugger port.
     execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
-    // Standard output is reserved for the service's JSON log lines. Standard error is piped, because sharing the file descriptor with the
-    // child would switch it to blocking mode in this process too.
+    // Standard output is reserved for the service's JSON log lines. Standard error is piped rather than inherited. If the child inherited
+    // it, writes to standard error would become blocking in this process too.
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: {
       ...env,

@@ -37,8 +37,8 @@ export const serve = async (): Promise<void> => {
   try {
     await start(() => (isServiceStarted = true))
   } catch (error) {
-    // Let a pending signal handler run first. A signal to the process group also stops the sandbox, and the resulting error can arrive
-    // just before the signal itself.
+    // Let a pending signal handler run first. A signal that is sent to the process group also stops the sandbox. The error that this causes
+    // can reach this process just before the signal does.
     await setImmediate()
     // Shutdown interrupts the requests that create the demo rooms. That is not a failure.
     if (isStopping) {
@@ -51,14 +51,14 @@ export const serve = async (): Promise<void> => {
 }
 
 /**
- * Starts the service. If no vendor is configured (no `LIVE_*` setting is set, apart from limits), it also starts a sandbox, which the
- * service uses in place of the real vendor.
+ * Starts the service. If no vendor is configured, also starts a sandbox, which the service uses in place of the real vendor. The vendor
+ * counts as configured if any `LIVE_*` setting other than a limit is set.
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
   // Restore file ownership when the process exits, because the service keeps writing files after this function returns.
   process.once('exit', snapshotOwnership())
-  // If `bin/room-ledger.js` launched this process to switch Node versions, shut down when that launcher exits.
+  // `bin/room-ledger.js` may have launched this process to switch Node versions. In that case, shut down when the launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram

@@ -5,7 +5,7 @@ import { withRoom, assertOwnerOrAppAdmin, readAccount, sendCallback } from '../r
 /** `get_admin_list`: returns the room's admins, not including the owner. */
 export const getAdmins = withRoom((_context, _actor, room) => ({ Admin_Account: room.admins }))
 
-/** `modify_admin`: adds or removes admins. The callback lists only the accounts that changed. */
+/** `modify_admin`: adds or removes admins. The callback lists only the accounts that were actually added or removed. */
 export const modifyAdmins = withRoom((context, actor, room, { OpType: change, Admin_Account: rawAccounts }) => {
   if (change !== 'add' && change !== 'delete') {
     throw invalidParameterError('OpType must be add or delete')

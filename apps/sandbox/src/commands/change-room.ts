@@ -19,8 +19,9 @@ export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
 }
 
 /**
- * The room fields that the update callback includes. The vendor does not document whether it sends all fields or only the changed ones. Its
- * sample shows all of them, so the sandbox does the same. `Notice` can be updated too, but it is omitted because no sample has it.
+ * The room fields that the update callback includes. The vendor does not document whether it sends all fields or only the changed ones. The
+ * vendor's sample callback has all fields, so the sandbox sends them all. `Notice` can be updated too, but it is omitted because it appears
+ * in none of the samples.
  */
 const updateCallbackFields = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL Category ActivityStatus IsPublicVisible TakeSeatMode
   CustomInfo`

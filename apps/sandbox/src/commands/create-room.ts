@@ -85,7 +85,7 @@ const getDefaultInfo = (roomId: string, seatTemplate: string): SandboxRoomInfo =
   BackgroundURL: '',
   SeatTemplate: seatTemplate,
   IsSeatEnabled: true,
-  // Video templates have the seat count in their name (VideoDynamicGrid9Seats). Audio templates take it as a parameter instead.
+  // Video templates have the seat count in their name (VideoDynamicGrid9Seats). For audio templates, the count is a separate parameter.
   MaxSeatCount: Number(/(\d+)Seats?$/.exec(seatTemplate)?.[1] ?? 10),
   IsUnlimitedRoomEnabled: false,
 })

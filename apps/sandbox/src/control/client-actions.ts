@@ -18,7 +18,10 @@ const toCreateBody = (body: Fields): Fields => ({
 })
 const toBotBody = (body: Fields): Fields => ({ Robot_Account: body['bot'] ?? body['account'] })
 
-/** Maps each simulated client action to its handler. An optional second function builds the handler's request fields, except `RoomId`. */
+/**
+ * Maps each simulated client action to its handler, and optionally to a function that builds the handler's request fields. `RoomId` is
+ * added separately.
+ */
 const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fields)?]>([
   ['create', [createRoom, toCreateBody]],
   ['enter', [enterRoom]],

@@ -100,8 +100,8 @@ export function createFaultInjector() {
 export type FaultInjector = ReturnType<typeof createFaultInjector>
 
 /**
- * Creates a seeded generator (mulberry32) of random numbers in [0, 1), with an independent sequence for each name. Requests for one room
- * therefore never change the faults injected for another, which keeps concurrent runs reproducible.
+ * Creates a seeded generator (mulberry32) of random numbers in [0, 1), with a separate sequence for each name that is passed to it.
+ * Requests for one room therefore never affect which faults are injected for another room. This keeps concurrent runs reproducible.
  */
 function createSeededRandom(seed: number) {
   const states = new Map<string, number>()

@@ -8,7 +8,7 @@ export function namesAccount(room: SandboxRoom, account: string): boolean {
 
 /**
  * Returns true if the account ID appears as a whole word in the room's ID, attributes, or metadata. The percent-encoded account ID also
- * matches. A whole word has no ASCII letter or digit next to it.
+ * matches. A match is a whole word if there is no ASCII letter or digit directly before or after it.
  */
 export function mentionsAccount(room: SandboxRoom, account: string): boolean {
   const spellings = [account, encodeURIComponent(account)].map((spelling) => spelling.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))

@@ -89,7 +89,7 @@ const createOnlyFields: readonly (keyof SandboxRoomInfo)[] = [
 ]
 export const updatableFields = allFields.filter((name) => !createOnlyFields.includes(name))
 
-/** Validates and returns the fields listed in `names`, skipping any that are missing. All other fields are ignored, as the vendor does. */
+/** Validates and returns the fields listed in `names`, skipping any that are missing. Like the vendor, it ignores all other fields. */
 export function readRoomInfoFields(source: Record<string, unknown>, names: readonly (keyof SandboxRoomInfo)[]): Partial<SandboxRoomInfo> {
   const presentNames = names.filter((name) => source[name] !== undefined)
   for (const name of presentNames) {

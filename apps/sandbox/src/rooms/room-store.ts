@@ -59,7 +59,8 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       return at
     },
     /**
-     * Simulates deleting an account. The account is removed from all active rooms, and destroyed rooms that name it are dropped.
+     * Simulates deleting an account. The account is removed from all active rooms, and destroyed rooms that refer to the account are
+     * dropped.
      * @param includeMentions Also drops the destroyed rooms whose ID or text contains the account as a whole word.
      */
     deleteAccount(account: string, includeMentions: boolean): void {

@@ -31,7 +31,10 @@ export interface SandboxRoom {
   entries: number
   /** The EventTime of the room's latest event. */
   lastEventAt: number
-  /** When the room became empty. This field and the next two each start an auto-destroy timer, and are null while it is not running. */
+  /**
+   * When the room became empty. This field and the next two are the start times of the auto-destroy timers. Each is null while its timer is
+   * not running.
+   */
   emptySince: number | null
   ownerLeftAt: number | null
   ownerLostAt: number | null

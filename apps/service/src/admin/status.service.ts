@@ -87,8 +87,9 @@ export class StatusService {
       /** The number of registered feed consumers, and the largest lag among them. The lag is capped at 10,000 events. */
       consumers,
       /**
-       * The number of webhooks in each state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists
-       * the webhooks in either state, and shows when each one's oldest undelivered event started waiting.
+       * The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed`
+       * webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event
+       * started waiting.
        */
       deliveries,
       /** The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */

@@ -63,7 +63,8 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const requester = request.requester ?? request.identified!
-    // Stop logging rejections once the rate limit is reached. `recordFailure` signals this by returning a different error.
+    // Stop logging rejections once the rate limit is reached. `recordFailure` signals this by returning an error other than the one it was
+    // given.
     if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }

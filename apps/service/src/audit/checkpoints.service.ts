@@ -51,7 +51,8 @@ export class CheckpointsService {
   async findLatest(): Promise<SignedCheckpoint | ApiErrorResult> {
     await this.signer.waitForFirstCheck(catchUpTimeoutMs)
     const { refused } = this.signer.status()
-    // Signing stopped because events were lost. Try again, because an administrator may have acknowledged the loss on another instance.
+    // Signing stopped because events were lost. Try to sign again, because an administrator may have acknowledged the loss on another
+    // instance.
     if (refused?.kind === 'inconsistent') {
       return this.signNow()
     }

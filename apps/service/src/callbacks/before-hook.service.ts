@@ -31,7 +31,7 @@ export interface BeforeHookRequest {
 
 export interface BeforeHookOutcome {
   readonly result: 'ignored' | 'kept' | 'quarantined'
-  /** Send this response to the vendor unchanged, so that it matches the copy in the stored event. */
+  /** The response to send to the vendor. It must not be changed, because the stored event contains a copy of it. */
   readonly response: HookResponse
 }
 

@@ -71,11 +71,14 @@ const mebibyte = 1024 * 1024
 @Injectable()
 export class CallbackAuth {
   /**
-   * Limits concurrent callbacks to about what the store can write in half a second. Without a limit, the queue would grow whenever
-   * callbacks arrive faster than the disk can write them, until every callback timed out.
+   * Limits concurrent callbacks to about the number that the store can write in half a second. Without a limit, the queue would keep
+   * growing while callbacks arrive faster than they can be written. Eventually, every callback would time out.
    */
   private readonly callbackLimiter = new ConcurrencyLimiter({ maxTotal: 500, maxWeight: 32 * mebibyte })
-  /** Callbacks that ask permission for an action have a separate limit, so that callbacks waiting for a slow store cannot block them. */
+  /**
+   * Callbacks that ask for permission to perform an action (before-hooks) have their own limit. Otherwise, they could be blocked by
+   * ordinary callbacks that are waiting for a slow store.
+   */
   private readonly beforeHookLimiter = new ConcurrencyLimiter({ maxTotal: 2_000, maxWeight: 64 * mebibyte })
   /** Rate-limits clients that keep sending an invalid signature or the wrong secret in the URL path. */
   private readonly failedAttempts: FailedAuthLimiter

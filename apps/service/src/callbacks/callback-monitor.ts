@@ -8,8 +8,10 @@ import { SETTINGS } from '../infrastructure/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
 
 /**
- * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, `test` (sent by the CLI), `refused` (not authenticated, too
- * large, or not JSON), and `failed` (over the in-flight limit, or the store was unavailable and the callback may not be recorded).
+ * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, and these three:
+ * - `test`: the CLI sent the callback.
+ * - `refused`: the callback was not authenticated, was too large, or was not JSON.
+ * - `failed`: the in-flight limit was reached, or the store was unavailable. The callback may not have been recorded.
  */
 const callbacksTotal = registerCounter('live_callbacks_total', 'Callbacks received, by result', ['result'])
 

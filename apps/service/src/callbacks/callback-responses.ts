@@ -1,7 +1,10 @@
 import { callbackAcknowledgement } from '#live-engine'
 import { Problem } from '#platform'
 
-/** The response that tells the vendor that a callback was accepted. For a before-hook, it allows the action. */
+/**
+ * The response that tells the vendor that a callback was accepted. If the callback asks for permission (a before-hook), this response
+ * allows the action.
+ */
 export const acknowledgment = {
   status: 200,
   headers: { 'content-type': 'application/json; charset=utf-8' },

@@ -8,7 +8,7 @@ import { CallbackMonitor } from './callback-monitor.js'
 export interface UnreportedChanges {
   readonly lastHour: number
   readonly lastFoundAt: string | null
-  /** True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
+  /** True if an unreported change was found in the last hour, or if no callback has arrived since the last such change was found. */
   readonly callbacksMissing: boolean
 }
 

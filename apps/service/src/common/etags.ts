@@ -4,9 +4,9 @@ import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
 /**
- * Returns the `ETag` of a room. It is based on the revision of the latest event reported by the vendor, so storing a command does not
- * cause `If-Match` to fail. The response body can also change because of pending operations, statistics returned by a command, or
- * erasures. A hash of these is appended, so that a client never gets a 304 for stale data.
+ * Returns the `ETag` of a room. It is based on the revision of the latest event reported by the vendor, so storing a command does not cause
+ * `If-Match` to fail. Pending operations, statistics returned by a command, and erasures also change the response body. The tag therefore
+ * includes a hash of them, so that a client with stale data never gets a 304 response.
  */
 export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
   const commandStatistics = statisticsSource === 'command' ? statistics : null

@@ -1,4 +1,7 @@
-/** Caches the result of `compute` by the identity of its first argument, for as long as that object is alive. */
+/**
+ * Caches the result of `compute`, using the identity of its first argument as the key. An entry lasts until that object is garbage
+ * collected.
+ */
 export const memoizeByObject = <Key extends object, Rest extends unknown[], Value>(
   compute: (key: Key, ...rest: Rest) => Value,
 ): ((key: Key, ...rest: Rest) => Value) => {

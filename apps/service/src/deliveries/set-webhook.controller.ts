@@ -10,8 +10,8 @@ import { SetWebhookDto } from './dto/set-webhook.dto.js'
 import { GetWebhookQuery } from './queries/get-webhook.handler.js'
 
 /**
- * Creates outgoing webhooks. This route is separate from `OutgoingWebhooksController` because the `admin` scope is not enough for it.
- * A webhook exposes events, so its creator must have permission to read them.
+ * Creates outgoing webhooks. This route is separate from `OutgoingWebhooksController` because it requires the `events:read` scope, even
+ * from administrators. A webhook exposes events, so its creator must have permission to read them.
  */
 @ApiTags('webhooks')
 @RequireScopes('events:read')

@@ -35,7 +35,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     return this.consumers.find(name)
   }
 
-  /** Loads the webhook's lag and recent attempts, and returns it as the API shows it. */
+  /** Returns the API view of a webhook, including its lag and recent delivery attempts. */
   async describe(webhook: ConsumerRecord): Promise<WebhookView> {
     const webhookWithLag = await this.withLag(webhook)
     const recentAttempts = await this.listAttempts(webhook.registration, recentAttemptCount)

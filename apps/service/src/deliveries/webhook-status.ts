@@ -4,7 +4,7 @@ import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 export interface WebhookBacklog {
   /** The number of undelivered events, including those being retried. Undefined if the webhook's cursor points to an unknown event. */
   readonly lag: number | undefined
-  /** The time since which the oldest undelivered event has been waiting. */
+  /** When the oldest undelivered event started waiting. */
   readonly since: string | undefined
 }
 

@@ -17,8 +17,8 @@ export class ErasedIdentifierDetector {
   ) {}
 
   /**
-   * Returns true if the value may be an erased ID. Erased IDs are not stored anywhere, so once any account has been erased, this is true
-   * for every room, account, person, or event that is not in the ledger.
+   * Returns true if the value may be an erased ID. Erased IDs are not stored anywhere, so they cannot be looked up. Once any account has
+   * been erased, every room, account, person, or event that is not in the ledger counts as possibly erased.
    * @param parameter The name of a path or query parameter.
    * @throws StoreUnavailableError
    */

@@ -25,7 +25,8 @@ type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
 
 /**
  * Applies erasures made by other instances that share the same EventStoreDB. Every instance polls the store for rewritten events, and
- * delays requests until its read models have caught up. The erasing instance responds only after the others have had time to poll.
+ * delays requests until its read models have caught up. The instance that performs an erasure responds only after the others have had time
+ * to poll.
  *
  * With SQLite there is only one instance, and this service stays idle.
  */
@@ -71,8 +72,8 @@ export class ErasureSync {
   }
 
   /**
-   * Returns the read models to update when this instance erases data. On EventStoreDB, each instance applies erasures by polling the log,
-   * so this returns a placeholder that waits until the poller has applied the erasure.
+   * Returns the read models to update when this instance erases data. On EventStoreDB, each instance finds and applies erasures by polling
+   * the log. The result is then a single placeholder, which only waits until the poller has applied the erasure.
    */
   get readModelsToRewrite(): readonly ReadModel[] {
     if (!this.isEnabled) {
@@ -104,7 +105,7 @@ export class ErasureSync {
     void this.pollTask.stop()
   }
 
-  /** Waits until this instance has applied all erasures. Returns false if it still has erased data after the timeout. */
+  /** Waits until this instance has applied all erasures. Returns false if some erasures have still not been applied after the timeout. */
   async waitUntilCurrent(): Promise<boolean> {
     if (!this.isStoreUnavailable && performance.now() - this.lastPolledAt > pollValidForMs) {
       const pollSucceeded = this.poll().then(

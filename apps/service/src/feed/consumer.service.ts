@@ -23,7 +23,10 @@ export class ConsumerService extends SubscriberRegistry {
     return toPosition(name, await this.consumers.seek(name, to))
   }
 
-  /** Records that the consumer is about to receive the events between two positions, which allows it to acknowledge them. */
+  /**
+   * Records that the consumer is about to receive the events between two positions. The consumer can acknowledge only events that were
+   * recorded this way.
+   */
   async recordDelivery(name: string, from: FeedLocation, upTo: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
     return toPosition(name, await this.consumers.markDelivered(name, upTo, from))
   }

@@ -26,9 +26,9 @@ export interface ConsumerWithLag extends ConsumerWithProgress {
   readonly waiting: ConsumerBacklog | undefined
 }
 
-/** Limits on the events read and the time spent when calculating one subscriber's lag. */
+/** Limits how many events are read, and how much time is spent, to calculate one subscriber's lag. */
 const singleLagBudget: BacklogScanLimits = { events: 100_000, ms: 2_000 }
-/** Limits on the events read and the time spent when calculating the lag of all subscribers in a list. */
+/** Limits how many events are read, and how much time is spent, to calculate the lag of all subscribers in a list. */
 const listLagBudget: BacklogScanLimits = { events: 20_000, ms: 1_000 }
 const maxConcurrentReads = 20
 

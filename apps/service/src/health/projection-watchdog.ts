@@ -16,9 +16,9 @@ interface Outage {
 }
 
 /**
- * Restarts faulted or stopped projections, with backoff. EventStoreDB faults a projection whose handler takes over 250 ms, which can
- * happen under brief overload, and never restarts it. An administrator may also stop a projection by mistake. A restarted projection
- * continues from its checkpoint, so no entries are lost or duplicated.
+ * Restarts faulted or stopped projections, with backoff. If a projection's handler takes more than 250 ms, EventStoreDB marks the
+ * projection as faulted and never restarts it. A brief overload is enough to cause this. An administrator may also stop a projection by
+ * mistake. A restarted projection continues from its checkpoint, so no entries are lost or duplicated.
  */
 @Injectable()
 export class ProjectionWatchdog {

@@ -5,8 +5,8 @@ import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ReadModelMonitor } from './read-model-monitor.js'
 
 /**
- * Reports the progress of the room index. A lagging or stuck index does not affect readiness, because list responses include the lag, and
- * an unready instance would receive no callbacks.
+ * Reports the progress of the room index. A lagging or stuck index does not mark the instance as unready, because the instance would then
+ * stop receiving callbacks. Clients can see the lag in list responses.
  */
 @Injectable()
 export class RoomIndexHealthCheck implements HealthCheck {

@@ -7,7 +7,7 @@ import { ResolveMassDeletionHoldCommand } from './commands/decide-drift.handler.
 import { ResolveMassDeletionHoldDto } from './dto/decide-drift.dto.js'
 import { GetDriftStatusQuery, type DriftReport } from './queries/get-drift.handler.js'
 
-/** If the vendor cannot find many rooms at once, an administrator must confirm here before they are marked as destroyed. */
+/** If many rooms go missing at the vendor at the same time, they are marked as destroyed only after an administrator confirms it here. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/drift')

@@ -51,7 +51,8 @@ export class RoomQueriesController {
   ): Promise<SerializedJson<PresentedRoom> | undefined> {
     const room = unwrapOrThrow(await this.queryBus.execute(new GetRoomQuery(roomId, options)))
     void reply.header('Ledger-Position', room.position)
-    // Omit the ETag for historical queries. If it matched the current ETag, a client could pass `If-Match` using outdated data.
+    // Omit the ETag for historical queries. It could equal the current ETag, so a client with outdated data could pass the `If-Match`
+    // check.
     if (options.at !== undefined || options.knownAt !== undefined) {
       return serializeRoom(room)
     }

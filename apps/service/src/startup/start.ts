@@ -58,8 +58,8 @@ export const startWithSettings = async (settings: Settings): Promise<RunningServ
 const keysPollIntervalMs = 1000
 
 /**
- * Reloads the API keys when their file changes. It polls, because file system events miss a replaced symbolic link, which is how
- * Kubernetes updates a mounted secret, and do not work on network volumes.
+ * Reloads the API keys when their file changes. It polls, because file system events do not work on network volumes. They also miss the
+ * replacement of a symbolic link, which is how Kubernetes updates a mounted secret.
  */
 const watchApiKeys = (apiKeys: ApiKeys, logger: Logger): NodeJS.Timeout =>
   setInterval(() => {

@@ -111,7 +111,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const { size } = auditLog.status()
     const coversRestore = last?.restore === restore?.number
     if (loss) {
-      // Sign one last checkpoint when missing events are first detected, so that the remaining events can still be exported.
+      // When missing events are first detected, sign one last checkpoint, so that the remaining events can still be exported.
       if (refused?.kind !== 'inconsistent' && last?.size !== size && (await saveCheckpoint(size, restore))) {
         await publisher?.publish(last!)
       }
@@ -191,8 +191,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const { missing, mismatches } = await guard.measureLoss(heads)
     const lostCheckpoints = mismatches.flatMap(({ checkpoint }) => checkpoint ?? [])
     const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)
-    // Treat the sink's checkpoint as lost if an unknown key signed it. Otherwise, it would keep blocking signing even if it matches the
-    // log.
+    // Treat the sink's checkpoint as lost if an unknown key signed it. Otherwise, that checkpoint would keep the ledger from signing, even
+    // if it matches the log.
     if (sinkState && !verifyCheckpoint(sinkState.checkpoint.note, keys).ok) {
       lostCheckpoints.push(sinkState.checkpoint)
     }
@@ -273,8 +273,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     },
     /**
-     * Waits for the first comparison of the log with its checkpoints after startup. Until then, `status` cannot report that the store was
-     * restored from a backup.
+     * Waits until the log has been compared with its checkpoints for the first time since startup. Until then, `status` cannot report that
+     * the store was restored from a backup.
      */
     waitForFirstCheck: async (timeoutMs: number): Promise<void> => {
       const timer = new AbortController()

@@ -55,8 +55,8 @@ export class ContinuityGuard {
   }
 
   /**
-   * Returns the missing events and the checkpoints that no longer match. If the Merkle tree still contains removed events, it is rebuilt
-   * first.
+   * Returns the missing events and the checkpoints that no longer match. If the Merkle tree still contains events that were removed from
+   * the store, the tree is rebuilt first.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
   async measureLoss(

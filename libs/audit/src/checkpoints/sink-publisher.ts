@@ -31,8 +31,8 @@ export interface SinkState {
 }
 
 /**
- * Reads the latest checkpoint and restore number from external storage (the sink). Returns undefined if the sink has no checkpoint yet.
- * The options are documented on `CheckpointSink`.
+ * Reads the latest checkpoint and restore number from external storage (the sink). Returns undefined if the sink has no checkpoint yet. See
+ * `CheckpointSink` for the meaning of `mustExist` and `knownRestore`.
  * @throws CheckpointRefusedError if the sink cannot be read or belongs to another ledger.
  */
 export const readSinkState = async (
@@ -107,8 +107,8 @@ export const createCheckpointPublisher = (
   return {
     failure: () => failure,
     /**
-     * Returns the newest checkpoint in the sink. If the sink is down but has responded before, this returns the last known checkpoint.
-     * That is safe because the log is append-only.
+     * Returns the newest checkpoint in the sink. If the sink is down but has responded before, this returns the checkpoint that the sink
+     * was last known to have. That is safe because the log is append-only.
      * @param last The store's last checkpoint. If there is one, the sink has been used before and must exist.
      * @throws CheckpointRefusedError
      */

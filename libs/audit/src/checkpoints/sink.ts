@@ -88,7 +88,7 @@ const createDirectorySink = (path: string): CheckpointSink => {
 
 const timeoutMs = 10_000
 
-/** Limits the search for the restore number in the sink's file names. At most this many numbers after the last known number are tried. */
+/** How many restore numbers to try, after the last known one, when searching the sink's file names for the latest restore number. */
 const maxLostRestores = 50
 
 /** The response size limit. A valid signed checkpoint is only a few hundred bytes long. */
@@ -127,7 +127,8 @@ const createHttpsSink = (sinkUrl: string): CheckpointSink => {
       const response = await request('GET', 'latest.txt')
       return response && readNote(response, name)
     },
-    // Files cannot be listed over HTTP, so try the file name for each possible restore number until one returns the latest checkpoint.
+    // Files cannot be listed over HTTP. Instead, request the file for each possible restore number until one of them contains the latest
+    // checkpoint.
     lastRestoreNumber: async ({ size, note }, knownRestore) => {
       for (let restore = knownRestore; restore <= knownRestore + maxLostRestores; restore += 1) {
         const response = await request('GET', getFileName(size, restore), undefined, [401, 403, 404, 405])

@@ -5,8 +5,8 @@ import type { RecordedEvent } from '#store/event'
 /** Selects the events in an export. An omitted field matches every event. */
 export interface ExportFilter {
   /**
-   * Matches only this room's events, which are in the stream `room-{roomId}`. The room's on-air events match only if they are listed in
-   * `types`.
+   * Matches only this room's events, which are in the stream `room-{roomId}`. The room's on-air events match only if `types` includes their
+   * type.
    */
   readonly roomId?: string
   /** Matches events that name this account as an owner (previous, new, requested, or last known), an administrator, or the actor. */
@@ -78,11 +78,11 @@ export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data'
 
 /**
  * Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
- * erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
+ * erasure are selected too, regardless of the type, time, and account filters. These records prove that the change was an erasure and not
  * tampering. Restore records are always selected.
  */
 export const createExportSelector = (filter: ExportFilter) => {
-  /** Maps the ID of each erasure that affected a selected event to a flag. The flag is true once that erasure's record is selected too. */
+  /** The IDs of the erasures that affected a selected event. The value is true once the record of that erasure has been selected too. */
   const hasRecordByErasureId = new Map<unknown, boolean>()
   const erasuresOfRestores = new Set<unknown>()
   const isRequiredErasureRecord = (event: EventContent): boolean => {

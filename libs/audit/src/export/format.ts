@@ -28,10 +28,7 @@ export interface ExportHeader {
    * was requested for a filtered export.
    */
   readonly consistentWith?: { readonly size: number; readonly proof: readonly string[] }
-  /**
-   * The lost events that might otherwise have been in this export. This field is present only until an administrator acknowledges the
-   * loss.
-   */
+  /** The lost events that might have belonged in this export. This field is present only until an administrator acknowledges the loss. */
   readonly missingEvents?: readonly MissingEventRange[]
 }
 
@@ -56,7 +53,8 @@ export interface ExportFooter {
   /** The number of events before this line. */
   readonly events: number
   /**
-   * The first four bytes of each leaf hash, concatenated and encoded in base64. They help locate an altered event, but are not a proof.
+   * The first four bytes of each leaf hash, concatenated and encoded in base64. They help to locate an altered event, but they do not prove
+   * anything.
    */
   readonly leaves?: string
   /** A signature over all preceding lines, in the signed note format. See `formatSealBody`. */

@@ -21,8 +21,8 @@ export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, 
     return undefined
   }
   const isBeforeTarget = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
-  // An event that was recorded while a checkpoint was being signed precedes that checkpoint in the log, so the scan can miss it. In that
-  // case, retry from an earlier checkpoint.
+  // The scan can miss an event that was recorded while the checkpoint was being signed, because such an event precedes the checkpoint in
+  // the log. In that case, retry from an earlier checkpoint.
   for (let revision = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; revision -= step, step *= 2) {
     const after = revision < 0 ? -1n : await checkpoints.positionOf(revision)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {

@@ -15,8 +15,8 @@ export const hashLeaf = (leaf: string | Uint8Array): Bytes => sha256(typeof leaf
 export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(joinBytes([nodePrefix, left, right]))
 
 /**
- * Reads the 32-byte hash of a stored node. Each leaf is stored first, followed by the root of every subtree that the leaf fills, from the
- * bottom up. In this order, the tree is an append-only list.
+ * Reads the 32-byte hash of a stored node. Each leaf is followed by the roots of the subtrees that it completes, from the bottom up. This
+ * order allows the tree to be stored as an append-only list.
  */
 export type MerkleNodeReader = (storedIndex: number) => Bytes
 
@@ -66,7 +66,7 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
   const peaks = getPeakIndexes(size).map((index) => readNode!(index))
   return {
     size: (): number => size,
-    /** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it fills. */
+    /** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it completes. */
     append: (leafHash: Bytes): readonly Bytes[] => {
       const nodes = [leafHash]
       for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) {

@@ -14,7 +14,7 @@ export type MissingEventRange = {
   readonly to: number | null
 }
 
-/** A signed checkpoint that the log no longer extends. */
+/** A signed checkpoint that the log is no longer consistent with. */
 export type LostCheckpoint = {
   readonly size: number
   /** The root hash in base64. */
@@ -27,8 +27,8 @@ export type LostCheckpoint = {
 export type RestoreRequester = { readonly kind: string; readonly id: string; readonly onBehalfOf?: string }
 
 /**
- * The data of a `RestoreAcknowledged` event. Hashes that the signer relies on are stored in hex rather than base64. An erasure replaces
- * account IDs wherever they appear as whole words, and could mistake part of a base64 string for such a word.
+ * The data of a `RestoreAcknowledged` event. Hashes that the signer relies on are stored in hex rather than base64. The reason is that an
+ * erasure replaces an account ID wherever it appears as a whole word, and part of a base64 string could look like such a word.
  */
 export type RestoreData = {
   /**

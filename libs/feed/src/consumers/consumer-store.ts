@@ -41,17 +41,17 @@ interface Progress<Location = string> {
   readonly acked: Location
   /** Every event up to this location has been delivered at least once. */
   readonly delivered: Location
-  /** The delivery state of a push-based consumer, including the rooms whose deliveries are delayed. `seek` clears it. */
+  /** The delivery state of a push-based consumer, including the rooms whose deliveries are delayed. `seek` clears this state. */
   readonly standing?: JsonObject | undefined
 }
 
 /**
- * The reason why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. The cursor lookup errors mean
- * that one of the consumer's stored cursors could not be resolved.
+ * The reason why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. A problem from
+ * `LocateCursorResult` means that one of the consumer's stored cursors could not be resolved.
  */
 type MoveProblem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
 export type ConsumerProgressResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
-/** The result of deciding on a cursor update: the new progress, the reason for rejecting the update, or undefined if nothing changes. */
+/** The decision about a cursor update: the new progress, the reason for rejecting the update, or undefined if nothing changes. */
 type MoveDecision = Progress | MoveProblem | undefined
 
 export interface ConsumerRecord {
@@ -87,7 +87,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
    * @throws StoreUnavailableError
    */
   const find = async (name: string): Promise<ConsumerRecord | undefined> => {
-    // Read the progress before the registry. This guarantees that the registry already contains the consumer that wrote the progress.
+    // Read the progress first and the registry second, so that the registry is sure to contain the consumer that wrote the progress.
     // Otherwise, the progress could be attributed to an earlier consumer with the same name.
     const [last] = await readNewestEvents(name, 1)
     const registration = (await registry.load(streams.registry)).state.get(name)

@@ -65,7 +65,8 @@ export const checkConsumerRegistration = (
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {
   const existing = registry.get(name)
   if (existing) {
-    // An erasure rewrites the stored cursors, but a client may still send the old cursor. Compare the resolved `cursor` in that case.
+    // An erasure rewrites the stored cursors, but a client may still send a cursor from before the erasure. In that case, compare `cursor`,
+    // which is the current form of the cursor that the client sent.
     const hasSameStart =
       from === existing.from || (decodeFeedCursor(from) !== undefined && normalizeCursor(cursor) === normalizeCursor(existing.from))
     const hasSameSettings = hasSameStart && existing.types?.join() === types?.join() && isDeepStrictEqual(existing.target, target)

@@ -41,7 +41,7 @@ export interface CallbackSourceDeps {
   readonly store: EventStore
   /** The prefixes of the streams that contain callbacks. */
   readonly prefixes: readonly string[]
-  /** Returns a log position from which a read includes every event recorded at or after the given RFC 3339 time. */
+  /** Returns a log position to start reading from, so that the read includes every event recorded at or after the given RFC 3339 time. */
   readonly since: (time: string) => Promise<{ readonly position: bigint }>
 }
 
@@ -69,8 +69,8 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
 }
 
 /**
- * Creates a delivery source that reads stored callbacks with their original query string and headers. Order is preserved within each room
- * or stream.
+ * Creates a delivery source that reads stored callbacks with their original query string and headers. The callbacks of each room or stream
+ * are delivered in order.
  */
 export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
   const { store, prefixes } = deps
@@ -131,7 +131,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
   }
 }
 
-/** Converts an event to an array with one delivery item, or to an empty array if the event has no callback to forward. */
+/** Returns the event's delivery item in an array. The array is empty if the event has no callback to forward. */
 const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
   if (event.foreign !== undefined || !request || body === undefined || command === undefined) {

@@ -140,9 +140,9 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
   /**
-   * Waits until this instance may take over a consumer's deliveries. That is the case when no other instance owns them, or when the owner
-   * has stopped saving its state although deliveries are pending. This approach does not compare clocks between instances, and an idle
-   * owner does not have to write heartbeats.
+   * Waits until this instance may take over a consumer's deliveries. It may do so if no other instance is responsible for them, or if the
+   * responsible instance has stopped saving its state although deliveries are pending. This approach does not compare clocks between
+   * instances, and an idle instance does not have to write heartbeats.
    * @returns The consumer, or undefined if it no longer exists or the signal has aborted.
    */
   const waitForOwnership = async (): Promise<ConsumerRecord | undefined> => {

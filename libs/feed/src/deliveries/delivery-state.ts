@@ -11,9 +11,9 @@ export interface FailureStreak {
 }
 
 /**
- * The retry state of a stream whose deliveries have fallen behind, usually after a failure. Each stream has its own ordered delivery
- * queue, called a lane. The target's overall cursor continues past the lane's undelivered items. Those items form the lane's backlog, and
- * are read again later.
+ * The retry state of a stream whose deliveries have fallen behind, usually after a failure. Each stream has its own ordered delivery queue,
+ * called a lane. The target's main cursor moves on past the lane's undelivered items. Those items form the lane's backlog, and are read
+ * again later.
  */
 export interface StreamRetryState extends FailureStreak {
   /** The cursor up to which this stream's items have been delivered. */
@@ -48,7 +48,7 @@ export const createDeliveryState = (place: string): DeliveryState => ({ place, l
 
 /**
  * Returns the per-stream delivery queues (lanes) that have a backlog. The other lanes can be dropped, because their items come after the
- * main cursor and will be read again. Keeping them could stall deliveries, because reading pauses while too many lanes are waiting.
+ * main cursor and will be read again. Keeping those lanes could stall deliveries, because reading pauses while too many lanes are waiting.
  */
 export const getStreamsWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))

@@ -10,9 +10,9 @@ import {
 import { addToBacklog, isBacklogEmpty, clearBacklogIfLastItem } from './lanes.js'
 
 /**
- * Tracks which items from a source have been delivered. An item stays in memory until it is delivered. If its stream falls behind, the
- * item is dropped from memory and read again later.
- * @param onChange Called with the new state whenever it needs to be saved.
+ * Tracks which items from a source have been delivered. An item stays in memory until it is delivered. If deliveries for the item's stream
+ * fall behind, the item is dropped from memory and read again later.
+ * @param onChange Called with the new state whenever the state needs to be saved.
  */
 export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onChange: (state: DeliveryState) => void) => {
   let state: DeliveryState = { ...initialState, lanes: getStreamsWithBacklog(initialState) }
@@ -48,7 +48,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
 
   return {
     state: (): DeliveryState => state,
-    /** Applies an update that changes only retry times. It does not trigger a save. */
+    /** Applies an update that changes only the retry times. The new state is not saved right away. */
     reschedule: (update: (state: DeliveryState) => DeliveryState): void => void (state = update(state)),
     /** Suspends requests until the given time, as the target requested with `Retry-After`. */
     throttleUntil: (until: string): void => {
@@ -99,7 +99,10 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
     },
     /** Returns the stream name of the oldest pending item. */
     oldestLane: (): string | undefined => pending.keys().next().value?.lane,
-    /** Defers the stream that has the oldest pending item, so that the item no longer blocks the cursor shared by all streams. */
+    /**
+     * Moves the oldest pending item to its stream's backlog, so that the item no longer holds back the main cursor, which all streams
+     * share.
+     */
     deferOldestLane: (now: string): void => {
       const [oldest] = pending.entries()
       if (oldest) {

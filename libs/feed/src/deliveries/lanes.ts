@@ -35,7 +35,7 @@ export const addToBacklog = (state: StreamRetryState, item: LanePosition): Strea
   waiting: state.waiting + 1,
 })
 
-/** Marks the backlog of the item's stream as empty if the item is at or beyond the last revision in that backlog. */
+/** Marks a stream's backlog as empty if the given item is the last one in that backlog, or comes after it. */
 export const clearBacklogIfLastItem = (state: StreamRetryState, item: LanePosition): StreamRetryState =>
   item.revision >= getBacklogEnd(state, item) ? setBacklogEnd(state, item, -1) : state
 

@@ -22,7 +22,7 @@ export interface PusherOptions<Payload> {
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
   /**
    * Called when the target responds with 410 Gone, or when a stream's deliveries have been failing for `giveUpMs`. It is called only once,
-   * and its result is awaited. If it is omitted, 410 is treated as an ordinary failure.
+   * and is awaited. If this option is omitted, 410 is treated as an ordinary failure.
    */
   readonly onEnd?: (reason: 'gone' | 'failed') => void | Promise<void>
   /** The maximum number of items per delivery. Defaults to 1. */
@@ -73,7 +73,7 @@ export const runPusher = async <Payload>(
   const stateWriter = createStateWriter(saveOrStop, fatalError.reject, signal)
   const tracker = createDeliveryTracker<Payload>(initialState, stateWriter.save)
   const busyLanes = new Map<string, Promise<void>>()
-  /** Streams that were part of a failed delivery. They are not batched with other streams again until a delivery succeeds. */
+  /** Streams that were part of a failed delivery. Their items are sent separately from other streams' items until a delivery succeeds. */
   const isolatedLanes = new Set(Object.keys(initialState.lanes))
 
   let onEndResult: void | Promise<void> | undefined
@@ -84,7 +84,7 @@ export const runPusher = async <Payload>(
     controller.abort()
   }
   /**
-   * When the current run of failures began, as Unix time in milliseconds. It is 0 until the first delivery succeeds, and undefined while
+   * When the current series of failures began, as Unix time in milliseconds. It is 0 until the first delivery succeeds, and undefined while
    * deliveries are succeeding.
    */
   let failingSince: number | undefined = 0
@@ -251,7 +251,8 @@ export const runPusher = async <Payload>(
       if (tick % (maxSaveIntervalMs / tickIntervalMs) > 0) {
         continue
       }
-      // If one slow stream has blocked the main cursor since the previous check, defer that stream so that the others can continue.
+      // If one slow stream has held back the main cursor since the previous check, move its pending items to a backlog, so that the other
+      // streams can continue.
       if (previousOldestLane !== undefined && previousOldestLane === tracker.oldestLane() && busyLanes.has(previousOldestLane)) {
         tracker.deferOldestLane(currentTime())
       }

@@ -21,8 +21,8 @@ interface SkipOptions {
 }
 
 /**
- * The maximum number of other streams that may have undelivered events before a skipped event. Each of those streams needs its own stored
- * cursor, so that its events are still delivered.
+ * A skip is rejected if more than this many other streams have undelivered events that precede the skipped event. Each of those streams
+ * needs its own stored cursor, so that its events are still delivered.
  */
 export const maxStreamsDeferredPerSkip = 200
 
@@ -33,8 +33,8 @@ export const maxStreamsDeferredPerSkip = 200
 export type SkipFailureReason = 'lost' | 'too-far'
 
 /**
- * Skips the delivery of an event. If the event is ahead of the target's cursor, the cursor moves to that event. Any events from other
- * streams that the cursor passes are added to those streams' backlogs, so they are still delivered.
+ * Skips the delivery of an event. If the event is ahead of the target's cursor, the cursor moves to that event. If this moves the cursor
+ * past undelivered events from other streams, those events are added to their streams' backlogs, so they are still delivered.
  * @returns The new state, or the same object if the event is no longer pending.
  */
 export const skipDelivery = async (

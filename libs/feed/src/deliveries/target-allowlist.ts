@@ -9,7 +9,10 @@ export interface DeliveryAllowlist {
   readonly networks: BlockList
 }
 
-/** The IPv6 range in use on the internet. Addresses outside this range can embed an IPv4 address, as `::127.0.0.1` does. */
+/**
+ * The range of IPv6 addresses that are used on the public internet. Addresses outside this range can embed an IPv4 address, as
+ * `::127.0.0.1` does.
+ */
 const globalIpv6Range = ipaddr.parseCIDR('2000::/3')
 /** This address is in a public range, but Azure uses it to serve credentials to its virtual machines. */
 const azurePlatformAddress = '168.63.129.16'
@@ -67,7 +70,8 @@ export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlis
 const privateAddressError = new Error('the host resolves to a private address')
 
 /**
- * Checks the host against the allowlist if it is an IP address. Such hosts need no DNS lookup, so they bypass the check in the lookup.
+ * Checks the host against the allowlist if it is an IP address. An IP address needs no DNS lookup, so `createRestrictedLookup` never gets
+ * to check it.
  * @throws Error if the address is private and not in the allowlist.
  */
 export const assertHostAllowed = (hostname: string, allowlist: DeliveryAllowlist): void => {
@@ -99,8 +103,8 @@ export const assertProxiedHostAllowed = async (hostname: string, allowlist: Deli
 }
 
 /**
- * Wraps a DNS lookup so that it omits private addresses that are not in the allowlist. It runs for every connection, because a host
- * name may resolve to a different address than when the URL was validated. The connection uses only the addresses that it returns.
+ * Wraps a DNS lookup so that it omits private addresses that are not in the allowlist. The lookup runs for every connection, because a host
+ * name's address may have changed since the URL was validated. The connection uses only the addresses that the lookup returns.
  */
 export const createRestrictedLookup =
   (allowlist: DeliveryAllowlist, lookup: typeof dnsLookup): LookupFunction =>

@@ -99,7 +99,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
         await consumers.updatePushSettings(name, deactivations[reason])
         controller.abort()
       } catch (error) {
-        // The next failed delivery triggers another attempt to deactivate the webhook.
+        // Logging is enough here, because the next failed delivery triggers another attempt to deactivate the webhook.
         logger.warn({ webhook: name, err: error }, `Could not disable the webhook ${name}`)
       }
     }

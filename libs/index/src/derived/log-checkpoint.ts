@@ -36,7 +36,8 @@ export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promi
   }
   const { stream, revision, id, position } = checkpoint
   const event = await readVisibleEventAt(store, stream, revision)
-  // The server no longer returns this event from its stream. Searching the whole log would delay startup, so compare only positions.
+  // The server no longer returns this event when its stream is read. Searching the whole log would delay startup, so check only that the
+  // log has reached the checkpoint's position.
   if (event === 'hidden') {
     return (await store.head()) >= position
   }

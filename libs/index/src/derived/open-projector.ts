@@ -21,12 +21,13 @@ import { createPositionTracker } from './position-tracker.js'
 const compactionCatchUpTimeoutMs = 10_000
 
 /**
- * The number of write-ahead log pages that triggers a SQLite checkpoint. It is small in steady state, because reads that wait for the
- * projector also wait for the checkpoint. It is large while catching up, so that a page that changes repeatedly is copied only once.
+ * The number of write-ahead log pages that triggers a SQLite checkpoint. The number is small once the projector has caught up, because
+ * reads that wait for the projector also wait for the checkpoint. It is large while the projector is catching up, so that a page that
+ * changes repeatedly is copied only once.
  */
 const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
-/** How often the projector checks whether `ReadModelWriter.refresh` is due while no new events arrive. */
+/** How often an idle projector checks whether `ReadModelWriter.refresh` is due. */
 const refreshIntervalMs = 1_000
 
 /** Applies events to the tables of a read-model database. */
@@ -39,7 +40,10 @@ export interface ReadModelWriter {
   reportForeignEvents?(events: readonly RecordedEvent[]): void
   /** Removes the rows of streams that were permanently deleted. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
-  /** Marks streams for `refresh` after they were deleted or reconfigured on the server. If omitted, the read model keeps their events. */
+  /**
+   * Called with streams that were deleted or reconfigured on the server, so that `refresh` can reindex them. Without this method, the read
+   * model keeps their events.
+   */
   watch?(streams: readonly string[]): void
   /** Returns true if `refresh` has work to do. */
   isRefreshDue?(): boolean

@@ -10,7 +10,7 @@ interface RowIntervals {
 
 /**
  * Measures how long each account owned an open room and how long it was on air. Overlapping periods are counted once, which requires all of
- * an account's periods in memory. This therefore runs as a second pass, and only for the accounts on the requested page.
+ * an account's periods in memory. The calculation therefore runs as a second pass, and covers only the accounts on the requested page.
  */
 export class AccountTimeCalculator {
   private readonly broadcasts: BroadcastColumns

@@ -80,7 +80,7 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
     forEachTimeBucket(query, period, (bucket, since, until) => {
       const row = table.useRow(bucket, room[broadcast]!, period.account)
       table.add(row, totalsOffsets.ms, until - since)
-      // An account can own the same broadcast twice. Count the broadcast only once.
+      // An account can be the owner more than once during a broadcast. Count the broadcast only once for that account.
       if (table.get(row, totalsOffsets.last) === broadcast + 1) {
         return
       }
@@ -95,8 +95,9 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
 }
 
 /**
- * Credits the vendor's statistics to the account that owned the room the longest, in the time bucket in which the broadcast ended. A
- * broadcast that ends exactly at midnight counts toward the previous day. The broadcast list uses the same rule for `totalsInRange`.
+ * Credits the vendor's statistics to the account that owned the room the longest. They are added to the time bucket in which the broadcast
+ * ended. A broadcast that ends exactly at midnight counts toward the previous day. The broadcast list uses the same rule for
+ * `totalsInRange`.
  */
 const addStatistics = (
   { columns }: BroadcastColumns,
@@ -127,7 +128,7 @@ export const addBroadcastsToTotals = (
   endIndex: number,
 ): void => {
   if (query.by !== 'owner-day') {
-    // The fast path writes to the array directly, so every row that it can use must exist.
+    // The fast path writes directly to the table's array, so allocate every row that it might need in advance.
     table.reserve(query.by === 'day' ? query.starts.length : broadcasts.strings.length)
   }
   for (const broadcast of addSimpleBroadcasts(broadcasts.columns, query, table.values, startIndex, endIndex)) {

@@ -64,8 +64,8 @@ export interface TotalsFilter {
 }
 
 /**
- * A calculation that yields after each short step, so that it does not block the event loop. It does not work on a snapshot, so the result
- * may include changes that are made while it runs.
+ * A calculation that yields after each short step, so that it does not block the event loop. It reads live data rather than a snapshot, so
+ * the result may include changes made during the calculation.
  */
 export type TotalsCalculation = Generator<void, readonly BroadcastTotals[]>
 
@@ -75,7 +75,7 @@ const resultRowsPerStep = 100
 
 /** Creates a function that calculates broadcast totals in small steps. */
 export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
-  // The buffer is reused by the next calculation, because allocations of this size cause long garbage collection pauses.
+  // Reuse the buffer across calculations, because allocations of this size cause long garbage collection pauses.
   let spareBuffer: Float64Array = new Float64Array()
 
   return function* (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter): TotalsCalculation {
@@ -118,7 +118,7 @@ const buildQuery = (
   now: number,
   { owner, roomId, minSeconds = 0 }: TotalsFilter,
 ): TotalsQuery => {
-  // A string that occurs in no broadcast gets the ID -1, which matches nothing.
+  // A string that does not appear in any broadcast gets the ID -1, which matches nothing.
   const toStringId = (text: string): number => findStringId(text) ?? -1
   return {
     by,

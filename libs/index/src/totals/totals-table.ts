@@ -67,7 +67,7 @@ export class TotalsTable {
     }
   }
 
-  /** Includes a group in the result, and returns the number of its row. */
+  /** Marks a group's row as used, so that it appears in the result. Returns the row number. */
   useRow(bucket: number, room: number, account: number): number {
     const row = this.findRow(bucket, room, account) ?? this.addOwnerDayRow(account * this.bucketCount + bucket)
     this.reserve(row + 1)

@@ -20,7 +20,9 @@ import { searchRoomAnomalies, type AnomalySources } from './search-room.js'
 const scanLimits = { events: 20_000, rooms: 200 }
 const roomsPerPage = 100
 
-/** The point at which a scan resumes. It resumes after the given room or, if `key` is set, after that anomaly within the room. */
+/**
+ * A position in a scan. If `key` is set, the scan resumes after that anomaly in the given room. Otherwise, it resumes with the next room.
+ */
 interface ScanPosition {
   readonly roomId: string
   readonly key?: ScanKey

@@ -18,10 +18,10 @@ interface NewReview {
 }
 
 /**
- * Records a review of the anomalies of the given events. If any event has no anomaly, nothing is recorded.
+ * Records a review of the anomalies of the given events. Nothing is recorded unless every event has an anomaly.
  *
- * Reviews are stored in the room's stream, because anomaly detection already reads that stream and the Merkle tree covers it. A review
- * does not change the room's state or appear in the feed. A repeated note, for example from a double click, is stored only once.
+ * Reviews are stored in the room's stream, because anomaly detection already reads that stream and the Merkle tree covers it. A review does
+ * not change the room's state or appear in the feed. A repeated note, for example from a double click, is stored only once.
  */
 export const createReviewRecorder = (store: EventStore, sources: AnomalySources, { sdkAppId, now }: EnvelopeContext) => {
   const mutex = new KeyedMutex()

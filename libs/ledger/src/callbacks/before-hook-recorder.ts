@@ -34,7 +34,7 @@ interface QueuedHook {
  */
 export class BeforeHookRecorder {
   private readonly appendNew: DeduplicatingAppender
-  /** The append function for retries. It checks for duplicates, which requires reading the whole stream on EventStoreDB. */
+  /** The append function to use for retries. It checks for duplicates, so on EventStoreDB it has to read the whole stream. */
   private readonly appendAgain: DeduplicatingAppender
   private readonly closing = new AbortController()
   private readonly queue = new Set<QueuedHook>()

@@ -11,7 +11,10 @@ import { isPassthroughCallback } from './raw-callback.js'
 /** How long the list of erased callbacks stays cached after the last batch of an import. */
 const cacheTtlMs = 60_000
 const eventsPerYield = 1_000
-/** Matches the account that an alias replaced in a room ID. The account cannot be longer than a room ID (48 characters). */
+/**
+ * Matches the original account ID in the part of a room ID that an erasure replaced with an alias. A room ID has at most 48 characters, so
+ * the account ID cannot be longer than that.
+ */
 const wildcard = '.{1,48}'
 
 /** The only details of a callback that remain after an erasure. */
@@ -22,7 +25,7 @@ interface CallbackIdentity {
   readonly roomId: string | undefined
 }
 
-/** The room IDs of the erased callbacks, by command and time. */
+/** The room IDs of the erased callbacks, keyed by callback command and timestamp. */
 type ErasedCallbacks = ReadonlyMap<string, readonly string[]>
 
 const toKey = ({ command, time = '' }: CallbackIdentity): string => `${command} ${time}`
@@ -90,8 +93,8 @@ const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> 
 }
 
 /**
- * Creates a function that finds the callbacks whose events have been erased. Their event IDs were replaced, so the usual duplicate
- * detection cannot recognize them. The function throws StoreUnavailableError.
+ * Creates a function that identifies which of the given callbacks were stored earlier and then erased. An erasure replaces event IDs, so
+ * the usual duplicate detection cannot recognize these callbacks. The function throws `StoreUnavailableError` if the store fails.
  */
 export const createErasedCallbackFinder = (store: EventStore) => {
   const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })

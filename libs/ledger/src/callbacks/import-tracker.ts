@@ -9,8 +9,8 @@ const heartbeatIntervalMs = 2_000
 
 /**
  * Tracks whether callbacks are being imported. A partly imported room can look active because its `RoomDestroyed` callback has not been
- * imported yet. Reconciliation must wait, or it would mark the room as destroyed itself. The import marker is written to the event store,
- * because the import may be running in another instance or in `room-ledger import`.
+ * imported yet. Reconciliation must wait for the import, or it would record the destruction before that callback is imported. The "import
+ * in progress" marker is written to the event store, because the import may be running in another instance or in `room-ledger import`.
  * @param now returns the current time in RFC 3339 format
  */
 export const createImportTracker = (store: EventStore, now: () => string) => {

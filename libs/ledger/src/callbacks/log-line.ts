@@ -21,9 +21,10 @@ type Members = readonly (readonly [name: string, value: string])[]
 const maxDepth = 6
 
 /**
- * Finds a callback in a log line by its content. The line can be the body itself, or an object that contains the body under any name, as
- * an object or a string. This covers nginx (with `escape=json` or its default `\x22` escapes), Docker's json-file, containerd, Fluent
- * Bit, CloudWatch (JSON and CSV), and journald. The receipt time and query string are taken from the surrounding fields, by name.
+ * Finds a callback in a log line by its content. The line can be the callback body itself, or an object with the body in any of its fields.
+ * That field can hold an object or a string. This covers nginx (with `escape=json` or its default `\x22` escapes), Docker's json-file,
+ * containerd, Fluent Bit, CloudWatch (JSON and CSV), and journald. The receipt time and query string are read from the surrounding fields,
+ * which are recognized by their names.
  * @returns undefined if the line contains no callback
  */
 export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback | undefined => {
@@ -102,7 +103,10 @@ const parseCallbackQuery = (value: string): ReadonlyMap<string, string> | undefi
   return parameters.has('sdkappid') ? parameters : undefined
 }
 
-/** Finds the first timestamp in the whole text or in one of its words. Small numbers, such as durations, are ignored. */
+/**
+ * Finds the first timestamp in the text, trying both the whole text and its individual words. Small numbers, such as durations, are
+ * ignored.
+ */
 const findTimestamp = (text: string): number | undefined =>
   [text, ...text.split(/[\s[\],]+/)].map(toUnixMs).find((time) => time !== undefined && time >= Date.parse(earliestPlausibleTime))
 

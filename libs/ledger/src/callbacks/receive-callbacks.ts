@@ -162,8 +162,8 @@ const recordFacts = async (
   } = await ledger.record(
     roomId,
     (current) => {
-      // The room's state omits events that were deleted or truncated, so it cannot detect their duplicates. Look up the event IDs before
-      // writing anything.
+      // The room's state omits deleted and truncated events, so it cannot be used to detect a duplicate of one. Look up the event IDs
+      // before writing anything.
       if (!recordedIds && mayHideEvents(current)) {
         return { events: [], result: undefined }
       }

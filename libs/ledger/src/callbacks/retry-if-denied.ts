@@ -3,8 +3,8 @@ import { StreamAccessDeniedError } from '#store'
 const maxDeniedAttempts = 3
 
 /**
- * Repeats a write that the store denied. A stream's ACL denies every attempt. A temporary denial must not send a callback to
- * the quarantine, where it would wait for an administrator.
+ * Retries a write if the store denies access. If the stream's ACL is the cause, every attempt fails. If the denial is only temporary, the
+ * retry keeps the callback out of the quarantine, where it would have to wait for an administrator.
  */
 export const retryIfDenied = async <Result>(write: () => Promise<Result>): Promise<Result> => {
   for (let attempt = 1; ; attempt += 1) {

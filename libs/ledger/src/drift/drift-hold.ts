@@ -3,8 +3,8 @@ import type { Requester } from '#room'
 
 const driftStream = 'drift'
 /**
- * The maximum number of rooms in one mass deletion that awaits approval. It keeps the event below EventStoreDB's 1 MB limit. Any remaining
- * rooms are submitted for approval after an administrator has decided on the current ones.
+ * The maximum number of rooms that an administrator is asked to approve in one mass deletion. The limit keeps the event below
+ * EventStoreDB's 1 MB limit. Any remaining rooms are submitted for approval after an administrator has decided on the current ones.
  */
 export const maxRoomsPerMassDeletion = 5_000
 /**

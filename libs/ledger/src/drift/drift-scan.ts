@@ -7,8 +7,9 @@ import { reconcileInBackground, type BackgroundReconciliationDeps } from '../rec
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
- * Works like `decideObservation`, but returns no events if the only differences are empty fields that no callback has ever reported, such
- * as `notice: ''`. These fields do not indicate a missed callback, and would otherwise produce an event for every healthy room.
+ * Works like `decideObservation`, but returns no events if the only differences are empty fields, such as `notice: ''`, that were never
+ * reported before. Such a field does not indicate a missed callback. Without this rule, the scan would store an event for every healthy
+ * room.
  */
 const decideDrift = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const knownInfo = state.life?.info ?? {}
@@ -52,8 +53,8 @@ const defaultPauses = {
   held: 1_000,
 }
 /**
- * The scan rate, in rooms per second, while an administrator is waiting for results. It also caps the tenfold speedup that applies while
- * missing rooms are being confirmed. For example, a configured rate of 2 rises to 20, but a rate of 50 rises only to 100.
+ * The scan rate, in rooms per second, while an administrator is waiting for results. It is also the limit when the scan speeds up tenfold
+ * to confirm missing rooms. For example, a configured rate of 2 rises to 20, but a rate of 50 rises only to 100.
  */
 const maxBoostedRate = 100
 /** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
@@ -172,7 +173,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     }
     if (deletionGuard.isAcceptanceComplete()) {
       await Promise.all(inFlight)
-      // Test again whether all approved rooms have been rechecked, because a room is requeued if the vendor does not respond.
+      // Check again that the recheck queue is empty, because a room goes back into the queue if the vendor does not respond.
       if (deletionGuard.isAcceptanceComplete()) {
         await deletionGuard.resume()
       }

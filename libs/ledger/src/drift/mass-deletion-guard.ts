@@ -1,9 +1,15 @@
 import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomsReport } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
-/** The cache lifetime for each state of the drift scan. The state is always reloaded before a room is marked as destroyed. */
+/**
+ * How long the drift scan's state may be cached, depending on which state it is in. The state is always reloaded before a room is marked as
+ * destroyed.
+ */
 const refreshIntervalMs = { running: 10_000, accepted: 1_000, held: 1_000 }
-/** The maximum time to spend looking for more missing rooms before pausing, so that an administrator can review them all at once. */
+/**
+ * The maximum time that the scan keeps looking for missing rooms before it pauses. Collecting them first lets an administrator review them
+ * all at once.
+ */
 const maxSurveyMs = 60_000
 /**
  * Finding all missing rooms requires finishing the current scan and running one more, because the current scan has already passed some
@@ -91,8 +97,9 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
       queueCredibleRooms()
     },
     /**
-     * Notes that the vendor did not find a room, and returns true if the room may be marked as destroyed. Either an administrator must
-     * have approved the deletion, or the room must be missing for the second time while no mass deletion is suspected.
+     * Notes that the vendor did not find a room, and returns true if the room may be marked as destroyed. Either an administrator must have
+     * approved the deletion, or the room must have been reported missing twice. The second case applies only if no mass deletion is
+     * suspected.
      */
     recordMissing: async (roomId: string, isRecheck: boolean): Promise<boolean> => {
       if ((await refresh()) !== 'running') {

@@ -10,7 +10,7 @@ const maxTrackedRooms = 50_000
 
 /**
  * Tracks rooms that the vendor cannot find. A few missing rooms were probably destroyed without a callback. If most rooms are missing, the
- * service may be connected to the wrong or an empty application. The two cases can be told apart only after other rooms are checked.
+ * service may be connected to the wrong application or to an empty one. The two cases can be told apart only after other rooms are checked.
  */
 export const createMissingRoomTracker = () => {
   /** The latest result for each room that was checked in the last hour, oldest first. */
@@ -18,7 +18,7 @@ export const createMissingRoomTracker = () => {
   const unconfirmed = new Set<string>()
   let missingCount = 0
   let checksSinceFirstMissing = 0
-  /** True if there have been unconfirmed missing rooms at all times since the current scan started. */
+  /** True if the set of unconfirmed missing rooms has never been empty since the current scan started. */
   let hadUnconfirmedAtRoundStart = false
   let hasCheckedAllRooms = false
 
@@ -60,7 +60,7 @@ export const createMissingRoomTracker = () => {
     countChecked: (): number => checks.size,
     /**
      * Removes and returns the unconfirmed missing rooms once there is enough evidence that they were destroyed. The evidence is sufficient
-     * if the vendor found at least 90% of the rooms checked since the first one went missing, or if every room has been checked.
+     * if the vendor found at least 90% of the rooms checked since the first missing room was detected, or if every room has been checked.
      */
     takeCredible: (): readonly string[] => {
       if (unconfirmed.size === 0 || !(hasCheckedAllRooms || unconfirmed.size <= checksSinceFirstMissing * maxMissingShare)) {

@@ -3,8 +3,8 @@ import { LRUCache } from 'lru-cache'
 import type { Observation, UnchangedRoomObservation } from '#room'
 
 /**
- * The maximum number of cached rooms, at a few hundred bytes each. Evicting a room is safe. It only widens the time range that is reported
- * if reconciliation later finds a change to that room.
+ * The maximum number of cached rooms, at a few hundred bytes each. Evicting a room is safe. The only effect is that the next change that
+ * reconciliation finds in that room is reported with a wider time range.
  */
 const maxRooms = 100_000
 

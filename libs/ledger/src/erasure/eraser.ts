@@ -17,17 +17,17 @@ import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]
 
-/** An account ID shorter than this many bytes, such as `1` or `live`, is likely to occur in other people's text by chance. */
+/** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
 const minDistinctiveBytes = 8
 
 export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
   Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
 
-/** An occurrence of the account in text, which may be a coincidence. */
+/** An occurrence of the account ID in a text field. It may be a coincidence rather than a reference to the account. */
 export interface Mention {
   /** The room that the text belongs to, or null if there is none. */
   readonly roomId: string | null
-  /** Where the text is, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
+  /** The field that contains the mention, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
   readonly field: string
   /** The match and the text around it. */
   readonly excerpt: string
@@ -38,9 +38,15 @@ export interface EraserOptions {
   readonly account: string
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
-  /** Whether to replace or keep occurrences of the account in text. Default: `replace` if the account has at least 8 bytes, else `keep`. */
+  /**
+   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
+   * `keep` otherwise.
+   */
   readonly mentions?: MentionPolicy | undefined
-  /** Called for each occurrence of the account in text, whether it is replaced or kept. Not called for text that is removed entirely. */
+  /**
+   * Called for each mention of the account ID in a text field, whether it is replaced or kept. Not called if the erasure removes the
+   * field's entire text.
+   */
   readonly onMention?: (mention: Mention) => void
 }
 
@@ -54,8 +60,9 @@ const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
   foreign === undefined ? (data['requestedBy'] as JsonObject | undefined)?.['id'] : undefined
 
 /**
- * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). The eraser remembers renamed rooms and replaced event IDs, and
- * uses them in later streams. Pass the streams in the order that `sortStreamsForErasure` returns.
+ * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). The eraser remembers which rooms it renamed and which event
+ * IDs it replaced, so that it can update references to them in later streams. Pass the streams in the order that `sortStreamsForErasure`
+ * returns.
  * @param newIds Receives a mapping from each replaced event ID to its new ID.
  */
 export const createEraser = (options: EraserOptions, newIds = new Map<string, string>()) => {
@@ -82,7 +89,10 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return replacesMentions ? result.text : text
   }
 
-  /** Returns the room's new ID. An account in a room ID is reported as a mention only once, although many events repeat the ID. */
+  /**
+   * Returns the room's new ID. If the room ID contains the account ID, that mention is reported only once, even though many events repeat
+   * it.
+   */
   const handleRoomId = (roomId: string): string => {
     if (!reportedRoomIds.has(roomId) && !isNamesake(roomId)) {
       reportedRoomIds.add(roomId)
@@ -107,7 +117,10 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return changedValues.length > 0
   }
 
-  /** Redacts an event that another program wrote. The ledger never uses its content, so any match removes the whole content. */
+  /**
+   * Redacts an event that another program wrote. The ledger never uses such an event, so all of its content is removed if it mentions the
+   * account.
+   */
   const redactForeign = (event: RecordedEvent): RecordedEvent => {
     const roomId = getRoomIdOfStream(event.stream) ?? null
     const matches = listForeignStrings(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)

@@ -21,7 +21,10 @@ export interface ErasureRequest extends ErasureSubject {
   readonly by: Requester
 }
 
-/** An erasure request, with the number of times that the account occurs in text. The rewrite makes it impossible to count them later. */
+/**
+ * An erasure request, plus the number of mentions of the account ID in text fields. The mentions are counted in advance, because they
+ * cannot be counted once the events have been rewritten.
+ */
 export interface PlannedErasure extends ErasureRequest {
   /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
   readonly mentionCounts?: MentionCounts
@@ -86,8 +89,7 @@ export class ErasureJournal {
   }
 
   /**
-   * Appends a marker event to the log. The store cannot rewrite the log's last event, so this ensures that the last event does not contain
-   * the account.
+   * Appends a marker event to the log. The store cannot rewrite the last event in the log, so that event must not contain the account.
    * @returns the position of the marker
    */
   async markResumed(erasureId: string): Promise<bigint> {

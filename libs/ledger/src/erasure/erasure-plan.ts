@@ -18,7 +18,7 @@ export interface ErasureCounts {
   readonly events: number
 }
 
-/** Counts the occurrences of the account in text, which may be coincidences. */
+/** The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
 export interface MentionCounts {
   readonly total: number
   /** The number of mentions that the erasure leaves in place. */
@@ -34,18 +34,21 @@ export interface ErasureBlocker {
 
 export interface ErasureSubject {
   readonly account: string
-  /** Whether to replace or keep occurrences of the account in text. Default: `replace` if the account has at least 8 bytes, else `keep`. */
+  /**
+   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
+   * `keep` otherwise.
+   */
   readonly mentions?: MentionPolicy | undefined
 }
 
 /** Describes what an erasure would do. */
 export interface ErasurePlan extends ErasureCounts {
   readonly mentions: MentionCounts
-  /** The first 100 occurrences of the account in text. */
+  /** The first 100 mentions of the account ID in text fields. */
   readonly mentionItems: readonly Mention[]
   /**
-   * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check would store
-   * the account again and link it to its alias.
+   * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check for such a
+   * room would store the account ID again, and reveal who is behind the alias.
    */
   readonly blockers: readonly ErasureBlocker[]
   /** The current IDs of the events that would change. */
@@ -122,8 +125,8 @@ export const planErasure = async (
 }
 
 /**
- * Tells the administrator how to handle the occurrences of the account that an erasure left in text. The message never quotes that text,
- * because it contains the account.
+ * Tells the administrator how to handle the mentions of the account ID that an erasure left in text fields. The message never quotes those
+ * fields, because they contain the account ID.
  */
 export const describeKeptMentions = (mentions: MentionCounts | undefined): readonly string[] => {
   if (!mentions || mentions.kept === 0) {

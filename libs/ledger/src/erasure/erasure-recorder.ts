@@ -39,8 +39,8 @@ export const getErasureId = ({ metadata }: RecordedEvent): unknown => (metadata[
  */
 export const createErasureMetadata = (erasureId: string, before: RecordedEvent): JsonObject => {
   const { commitment } = JSON.parse(toMerkleLeaf(before).leaf) as { readonly commitment: string }
-  // The erasure record contains a hash of the redacted event. If the event is erased again, this random nonce is replaced. The old hash
-  // then cannot be used to guess the newly erased data.
+  // The erasure record contains a hash of the redacted event, including this random nonce. A later erasure of the same event replaces the
+  // nonce, so the old hash cannot be used to guess the data that the later erasure removed.
   return { id: erasureId, commitment, nonce: getSaltPrefix(before) + randomBytes(12).toString('base64') }
 }
 
@@ -63,8 +63,8 @@ export const createErasureRecorder = (
 ) => {
   const append = createDeduplicatingAppender(store)
   /**
-   * Returns the stream for erasure records if the room's own stream was permanently deleted. The substitute is named like a room stream, so
-   * that the feed delivers its records.
+   * Returns the substitute stream that receives erasure records when the room's own stream has been permanently deleted. It is named like a
+   * room stream, so that the feed delivers its records.
    */
   const substituteStreamOf = (erasureId: string): string => toRoomStreamName(`erasure:${erasureId}`)
 

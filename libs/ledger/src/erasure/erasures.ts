@@ -27,7 +27,7 @@ import { containsAccount } from './rules/replace-word.js'
 export type { ErasureCounts, ErasureRequest }
 
 export const defaultErasureRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
-/** How long an erasure request is remembered if its client has not received a successful response, in milliseconds. */
+/** How long to remember an erasure request whose client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
 export interface AccountErasureServiceDeps {
@@ -42,10 +42,11 @@ export interface AccountErasureServiceDeps {
   /** Called whenever stored events may have been rewritten. It must clear every cache that holds events. */
   readonly onRewritten: () => void
   /**
-   * Runs the task with event deliveries paused, because they could write cached room IDs back into the log. Default: nothing is paused.
+   * Runs the task with event deliveries paused, because a delivery could write cached room IDs back into the log. Default: nothing is
+   * paused.
    */
   readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
-  /** Stores the events that are queued in memory. If they were stored after the erasure, they could reintroduce the account. */
+  /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string, mentions: MentionPolicy) => Promise<void>
@@ -61,7 +62,7 @@ export interface AccountErasureServiceDeps {
 export interface RecordedErasure extends ErasureCounts {
   readonly erasureId: string
   readonly status: 'running' | 'done'
-  /** Missing if the erasure was recorded without counting them. */
+  /** The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
   readonly mentions?: MentionCounts
   /** Null if the person who requested the erasure has since been erased. */
   readonly reason: string | null
@@ -117,7 +118,10 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(withoutForeignEvents(store).readStream(stream))
   const metadataOf = (by: string) => ({ ...createApiClientEventMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
 
-  /** Pauses event deliveries. They stay paused if an erasure attempt fails, because their saved progress may still use old room IDs. */
+  /**
+   * Pauses event deliveries. They stay paused after a failed erasure attempt, because the saved delivery progress may still contain old
+   * room IDs.
+   */
   const pauseDeliveries = async (): Promise<void> => {
     if (endPause) {
       return
@@ -161,7 +165,8 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
       })
   }
   const list = async (): Promise<readonly RecordedErasure[]> => {
-    // Read the journal first. An erasure's final record is written before its journal entry is removed, so this order misses no erasure.
+    // Read the journal first. An erasure's final record is written before its journal entry is removed, so reading in this order cannot
+    // miss an erasure.
     const allPending = await journal.listPending()
     const recorded = await listRecorded()
     isAnyRecorded ||= allPending.length > 0

@@ -54,8 +54,8 @@ const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
 }
 
 /**
- * Creates a predicate for callbacks that expire individually, based on their age. These include the seat and presence events of a room that
- * the ledger does not know, such as a conference room, because they cannot expire together with the room.
+ * Creates a predicate for callbacks that expire individually, based on their age. Seat and presence events normally expire with their room.
+ * They expire individually if the ledger does not know the room, as with a conference room.
  */
 const createExpiredCallbackTest = (log: EventLog, cutoff: string) => {
   const isKnownByStream = new Map<string, boolean>()
@@ -88,7 +88,10 @@ async function* scanLog(log: EventLog, prefixes: readonly string[], after: bigin
   }
 }
 
-/** Reads up to `limit` callbacks that are older than the cutoff and expire independently of any room, starting after a log position. */
+/**
+ * Reads up to `limit` expired callbacks, starting after a log position. It covers only callbacks that expire by their own age rather than
+ * with a room.
+ */
 export const readExpiredCallbacks = async (
   log: EventLog,
   cutoff: string,

@@ -6,8 +6,8 @@ const nonceBytes = 12
 const tagBytes = 16
 
 /**
- * Loads the cipher for entries of the erasure journal. The key is derived from the random ID of the ledger's first event and not from a
- * setting, so that an erasure can be resumed on any instance, after a migration, and after every credential has been rotated.
+ * Loads the cipher for entries of the erasure journal. The key is derived from the random ID of the ledger's first event rather than from a
+ * setting. Any instance can therefore resume an erasure, even after a migration or a rotation of all credentials.
  * @throws StoreUnavailableError
  */
 export const loadJournalCipher = async (store: EventLog) => {

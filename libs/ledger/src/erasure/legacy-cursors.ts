@@ -4,7 +4,10 @@ import { isOwnEvent } from './own-events.js'
 
 /** The streams in which consumers and webhooks store their cursors. */
 const progressStreamPrefixes = ['feedConsumer', 'webhook']
-/** Matches the first character of a legacy cursor. These cursors start with a hex digit, which base64 encodes as one of these letters. */
+/**
+ * Matches the first character of a legacy cursor. Its plaintext starts with a hex digit, so its base64 form starts with one of these
+ * letters.
+ */
 const legacyCursorStart = /^[M-OYZ]/
 
 const maskLegacyCursor = (text: string): string =>

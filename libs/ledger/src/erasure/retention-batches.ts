@@ -51,7 +51,7 @@ export class RetentionBatches {
   /** The ID of the batch in flight. It stays set if the batch fails. */
   #unfinishedBatchId: string | undefined
   #needsCompaction = false
-  /** Keyed by batch ID, so that a batch that is finished twice counts once. */
+  /** The number of rooms that each batch emptied, keyed by batch ID so that a batch that is finished twice is counted only once. */
   readonly #emptiedRoomsByBatch = new Map<string, number>()
 
   constructor(deps: RetentionBatchDeps) {
@@ -85,7 +85,8 @@ export class RetentionBatches {
       const ids = changes.map(({ before, after }) => [before.id, after.id] as const)
       await Promise.all(derivedFiles.map((file) => file.rewrite({ streams, ids })))
       onRewritten()
-      // Write the records last. If they are missing after a crash, `finishInterrupted` knows that the steps above may be incomplete.
+      // Write the erasure records last. If they are missing after a crash, `finishInterrupted` knows that the steps above may be
+      // incomplete.
       const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
       await this.#record(erasureId, emptiedEvents, this.#recorder.appendAll)
     }
@@ -103,7 +104,7 @@ export class RetentionBatches {
     const markers = (await Array.fromAsync(withoutForeignEvents(store).readStream(erasureJournalStream))).filter(
       ({ type, data }) => (type === 'RoomsEmptied' || type === 'EventsEmptied') && !finishedIds.has(data['erasureId']),
     )
-    // Earlier releases did not list finished `RoomsEmptied` batches, so a batch that is not listed may still be complete.
+    // Earlier releases did not record when a `RoomsEmptied` batch finished, so a batch without such a record may be complete anyway.
     const unrecordedCounts = markers.some(({ type }) => type === 'RoomsEmptied') ? await this.#countUnrecordedRoomEvents() : undefined
     for (const { type, data, metadata } of markers) {
       const erasureId = String(data['erasureId'])
@@ -131,7 +132,9 @@ export class RetentionBatches {
     }
   }
 
-  /** Counts the emptied events that no erasure record lists, by batch ID. A batch with such events was interrupted. */
+  /**
+   * Counts the emptied events that are not listed in any erasure record, grouped by batch ID. Any batch with such events was interrupted.
+   */
   async #countUnrecordedRoomEvents(): Promise<ReadonlyMap<unknown, number>> {
     const { store } = this.#deps
     const unrecordedCounts = new Map<unknown, number>()

@@ -75,8 +75,9 @@ export const createRetentionService = (deps: RetentionDeps) => {
   }
 
   /**
-   * Reads a room's seat and presence events. A batch must remove these before the room's own events, so that the next run still finds the
-   * room after a crash. If the stream looks empty, the log is not searched for deleted events, because most rooms have no such events.
+   * Reads a room's seat and presence events. A batch must remove them before it removes the events in the room's main stream, so that the
+   * next run can still find the room after a crash. If the stream looks empty, the log is not searched for deleted events, because most
+   * rooms have no such events.
    */
   const readOnAirEvents = async (roomId: string): Promise<readonly RecordedEvent[]> => {
     const stream = toOnAirStreamName(roomId)
@@ -206,7 +207,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
       await runOnce()
       backoff.reset()
       nextRunInMs = dayMs
-      // If retention is disabled, this task runs only once, to compact the store after `resume` has finished an interrupted batch.
+      // If retention is disabled, this task runs only once. That run compacts the store in case `resume` has finished an interrupted batch.
       if (days === 0) {
         void task.stop()
       }

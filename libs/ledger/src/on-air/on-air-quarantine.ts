@@ -22,8 +22,8 @@ export class OnAirQuarantine {
   }
 
   /**
-   * Quarantines a member callback without its body, because the body may identify a viewer. Each reason is stored at most once per day, so
-   * a change in the vendor's format is visible but cannot flood the store.
+   * Quarantines a member callback without its body, because the body may identify a viewer. At most one callback per day is stored for each
+   * failure reason, so a change in the vendor's format is visible but cannot flood the store.
    */
   async storeWithoutBody(why: string, receivedFrom = 'unknown'): Promise<CallbackReceipt> {
     const command = memberStateCallbackType

@@ -21,7 +21,10 @@ import { decideOnAirEvents, listSeatHolders, withAccounts, type OnAirStreams } f
 import { listOwners, Participants, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
 
-/** How often to check whether a buffered account has become an owner or seat holder, for example through another instance. */
+/**
+ * How often to check whether an account with buffered presence reports has become an owner or seat holder. For example, another instance
+ * may have recorded that change.
+ */
 const sweepIntervalMs = 250
 /**
  * The timeout for looking up a participant in the store. The vendor waits only 2 s for a response, and a callback about a viewer must
@@ -210,8 +213,8 @@ export class OnAirRecorder implements CallbackExtension {
   }
 
   /**
-   * Drops expired presence reports from the buffer. Then records the reports about accounts that the room index newly lists as
-   * participants.
+   * Drops expired presence reports from the buffer. Then records the buffered reports of accounts that have since been added to the room
+   * index as participants.
    */
   private async sweep(): Promise<void> {
     this.buffer.removeExpired()

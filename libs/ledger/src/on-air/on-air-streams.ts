@@ -145,7 +145,7 @@ export class OnAirStreams {
   /**
    * Appends the events that `decide` returns, skipping undefined items.
    * @param decide Must be pure, because it runs again after a conflict with another writer.
-   * @returns `written`, which tells for each item whether this call wrote it, and the `position` of the stream's last event.
+   * @returns The `position` of the stream's last event, and a `written` flag for each item that says whether this call wrote it.
    * @throws StoreUnavailableError if the store failed. The events may have been written.
    */
   async append(

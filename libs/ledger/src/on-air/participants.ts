@@ -5,7 +5,10 @@ import { getReportedOwners, type Fact } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
 import type { OnAirStreams } from './on-air-streams.js'
 
-/** The number of recently recorded participants to cache until the room index has them, which normally takes well under a second. */
+/**
+ * The maximum number of newly recorded participants to cache. They are needed only until the room index catches up, which normally takes
+ * well under a second.
+ */
 const maxRecentParticipants = 50_000
 const participantsPerPage = 2_000
 
@@ -59,7 +62,8 @@ export class Participants {
   async findInStore(roomId: string, accounts: readonly string[]): Promise<readonly string[]> {
     const [room, { seatHolders }] = await Promise.all([this.ledger.loadCurrent(roomId), this.streams.load(roomId)])
     const recentOwners = new Set(listOwners(room.facts))
-    // A snapshot does not distinguish former owners from administrators. If it lists one of the accounts, read the full history.
+    // A snapshot does not distinguish former owners from administrators. If it lists one of the accounts, read the full history to find out
+    // whether that account was an owner.
     const namedInSnapshot = new Set(room.snapshot?.actors.named)
     const needsHistory = accounts.some((account) => namedInSnapshot.has(account) && !recentOwners.has(account) && !seatHolders.has(account))
     const owners = needsHistory ? new Set(listOwners((await this.ledger.load(roomId)).facts)) : recentOwners

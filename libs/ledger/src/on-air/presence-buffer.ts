@@ -5,7 +5,10 @@ const retentionMs = 60_000
 /** The default limit on the buffer's estimated memory use. It is enough for about 100,000 presence reports. */
 const defaultMaxBytes = 32 * 1024 * 1024
 const rowOverheadBytes = 50
-/** Only this many of an account's latest reports are returned. This limits the work for an account that keeps entering and leaving. */
+/**
+ * The maximum number of reports to return for one account, keeping the most recent. It limits the work for an account that keeps entering
+ * and leaving.
+ */
 const maxReportsPerAccount = 32
 
 /** A buffered report that one account entered or left a room. */
@@ -44,7 +47,10 @@ export class PresenceBuffer {
   private readonly deleteById = this.db.prepare('DELETE FROM reports WHERE id = ?')
   private readonly deleteBefore = this.db.prepare('DELETE FROM reports WHERE id < ?')
   private readonly maxBytes: number
-  /** The total size of all reports ever added. A report's ID is the total before it was added, so IDs also measure distance in bytes. */
+  /**
+   * The total size of all reports ever added. Each report's ID is the value of this total when it was added, so the difference between two
+   * IDs is a size in bytes.
+   */
   private totalBytes = 0
 
   constructor(maxBytes = defaultMaxBytes) {

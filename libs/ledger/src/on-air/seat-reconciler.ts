@@ -9,8 +9,8 @@ import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreams
 import { listOwners } from './participants.js'
 
 /**
- * The maximum number of rooms whose last check time is cached. Evicting a room is safe. It only widens the time range that is reported for
- * the next seat change found in that room.
+ * The maximum number of rooms whose last check time is cached. Evicting a room is safe. The only effect is that the next seat change found
+ * in that room is reported with a wider time range.
  */
 const maxCachedRooms = 100_000
 

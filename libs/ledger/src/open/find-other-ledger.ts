@@ -6,7 +6,7 @@ import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Se
 
 type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
-/** Release 9db1f1e stored the ledger here, regardless of `DATA_DIR`. */
+/** The path at which an earlier release (9db1f1e) stored the ledger, regardless of `DATA_DIR`. */
 const legacyLedgerPath = 'data/room-ledger.db'
 
 /**

@@ -22,11 +22,14 @@ export interface OpenedStore {
 }
 
 export interface OpenStoreOptions {
-  /** Receives warnings (informational) and errors (action needed) for operators. They never contain events or passwords. */
+  /** Receives messages for operators. Warnings are informational, and errors require action. Messages never contain events or passwords. */
   readonly logger?: Logger
   /** How long to retry an unresponsive server, in milliseconds. Default: 10,000. */
   readonly retryForMs?: number
-  /** If set, opening waits for a server that is not up yet, and periodically calls this with the reason. By default, opening fails. */
+  /**
+   * If set, `openStore` waits for the server to start instead of failing, and periodically calls this function with the reason for the
+   * wait.
+   */
   readonly onWaiting?: ((message: string) => void) | undefined
 }
 

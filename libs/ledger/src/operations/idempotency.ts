@@ -8,8 +8,8 @@ export const deriveOperationId = (requestedBy: Requester, key: string): string =
   deriveId('operation', requestedBy.kind, requestedBy.id, key)
 
 /**
- * Replaces the request hash of an idempotency key when an account is erased. A request that reuses the key then receives the redacted
- * operation.
+ * The placeholder that replaces an idempotency key's request hash when an account is erased. A later request with the same key receives the
+ * redacted operation.
  */
 export const erasedRequestHash = 'erased'
 
@@ -31,8 +31,8 @@ export const findIdempotencyKeyClaim = async (
 }
 
 /**
- * Reserves an idempotency key for one command, permanently and across all instances. The operation ID is derived from the credential and
- * the key, and only the first append to that ID's stream succeeds.
+ * Reserves an idempotency key for one command, permanently and across all instances. The credential and the key determine the operation ID.
+ * Each operation ID has its own stream, and only the first append to it succeeds.
  * @param recorded the existing operation with that ID, if there is one
  * @returns false if the key was already used for a different command or on behalf of a different person
  */
@@ -51,7 +51,7 @@ export const claimIdempotencyKey = async (
     return true
   }
   const claimedHash = (await findIdempotencyKeyClaim(store, operationId))?.sha256
-  // Release 9db1f1e did not include `On-Behalf-Of` in the hash, so compare it with the stored operation instead.
+  // An earlier release (9db1f1e) did not include `On-Behalf-Of` in the hash, so compare that header with the stored operation instead.
   if (recorded !== undefined && claimedHash === hashOf(command)) {
     return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)
   }

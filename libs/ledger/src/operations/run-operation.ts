@@ -49,7 +49,10 @@ export interface OperationRequest extends Omit<OperationCommand, 'operationId' |
 interface OperationRunnerDeps extends VendorCallDeps {
   readonly store: EventStore
   readonly requireReason: boolean
-  /** Stops waiting for operations to complete. During shutdown, the service no longer accepts the callbacks that would complete them. */
+  /**
+   * Aborting this signal ends all waits for operations to complete. During shutdown, the service no longer accepts the callbacks that would
+   * complete them.
+   */
   readonly shutdownSignal: AbortSignal
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
   readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailableError) => void
@@ -117,7 +120,8 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 
   const waitForCompletion = async (started: Operation, deadline: number): Promise<Operation> => {
     for (let operation = started; ;) {
-      // Subscribe before reading, so that no change is missed. Other instances send no notification, so also poll after a timeout.
+      // Subscribe before reading, so that no change is missed. Changes made by other instances trigger no notification, so also poll after
+      // a timeout.
       const change = ledger.waitForChange(operation.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
       operation = (await ledger.findOperation(operation.roomId, operation.operationId).catch(ignoreUnavailable)) ?? operation
       if (!isOperationOpen(operation) || performance.now() >= deadline || shutdownSignal.aborted) {

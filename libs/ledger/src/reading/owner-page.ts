@@ -16,7 +16,7 @@ import type { RequestAttribution } from './timeline/operation-index.js'
 import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 interface OwnersQuery extends PointInTimeFilter {
-  /** Default: no limit, because an incomplete owner trail is of little use in an audit. */
+  /** The maximum number of items per page. There is no limit by default, because an incomplete owner trail is of little use in an audit. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }

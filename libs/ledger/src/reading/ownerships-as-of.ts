@@ -10,7 +10,10 @@ import { getTimelineKnownAt, type RoomTimeline } from './timeline/room-timeline.
 const maxRooms = 200
 const maxFacts = 50_000
 
-/** The cursor contains the room to continue with, and how many of its items were already returned. */
+/**
+ * A paged query for ownerships at a point in time. Its cursor holds the room to resume from, and the number of that room's items that were
+ * already returned.
+ */
 type OwnershipsQuery = PointInTimeFilter & PageRequest
 
 /**

@@ -31,7 +31,8 @@ const serializePage = async <Page extends object>(page: Page): Promise<Serialize
 
 /**
  * Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly.
- * @param cacheEpoch clears the cache when its return value changes. The server can remove a room's events without changing its revision.
+ * @param cacheEpoch The cache is cleared when this function's return value changes. This is needed because the server can remove a room's
+ *   events without changing the room's revision.
  */
 export const createPageCache = (cacheEpoch: () => unknown = () => undefined) => {
   const loadsInFlight = new Map<string, Promise<unknown>>()

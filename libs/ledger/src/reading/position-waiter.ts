@@ -29,8 +29,8 @@ const pollIntervalMs = 50
  */
 export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadConsistencyBarrierDeps) => {
   /**
-   * An erasure can rename a room's stream, after which its old positions can no longer be found. Those positions are treated as already
-   * reached.
+   * Returns true if any erasure has taken place. An erasure can rename a room's stream, so positions in the old stream can no longer be
+   * found. Such positions are treated as already reached.
    */
   const hasAnyErasure = async (): Promise<boolean> => {
     for await (const _ of withoutForeignEvents(store).readStream(erasuresStream, { limit: 1 })) {

@@ -16,7 +16,10 @@ import type { Refusal } from '../refusal.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
 
-/** The cursor contains the room stream revision of the last returned entry, so it stays valid when the projection is rebuilt. */
+/**
+ * A query for a page of a room's history. Its cursor holds the revision of the last returned entry in the room's stream, so it stays valid
+ * when the projection is rebuilt.
+ */
 export interface HistoryQuery extends PointInTimeFilter, PageRequest {
   readonly order: 'asc' | 'desc'
   readonly types?: readonly string[] | undefined
@@ -48,7 +51,7 @@ export const readHistoryPage = async (current: RoomTimeline, query: HistoryQuery
   return { items, nextCursor: entries.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
 }
 
-/** Returns the entries after the cursor in the requested order: a full page, and one more entry if there is another page. */
+/** Returns a full page of entries after the cursor, in the requested order. If there is another page, the result has one extra entry. */
 const readEntriesAfter = async (
   timeline: RoomTimeline,
   query: HistoryQuery,
@@ -119,7 +122,7 @@ const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: PointInTimeFilter): boolea
 /** Converts an event that records an API request or its outcome to a history entry. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({
   revision,
-  // A room can be destroyed and created again. A request is stored before it is known which of these lifetimes it will affect.
+  // A room can be destroyed and created again. When a request is stored, it is not yet known which life of the room it will affect.
   life: null,
   eventId: id,
   type,

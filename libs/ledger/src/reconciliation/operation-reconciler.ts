@@ -14,8 +14,8 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
     return true
   }
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The vendor's update callback includes every field that a command can set, except `notice`. No known version of the API sends that
-  // field.
+  // The vendor's update callback includes every field that a command can set, except `notice`. No known API version includes `notice` in
+  // it.
   return missing.some(
     (field) => field !== 'notice' && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
   )
@@ -39,7 +39,7 @@ interface OperationReconcilerDeps extends ResolveOperationDeps, Pick<RoomIndex, 
 const tickMs = 250
 /** The page size for queries of the room index. */
 const pageSize = 500
-/** How often to query the index for rooms that still need reconciliation because a process stopped before checking them. */
+/** How often to query the index for rooms that were left unreconciled, because a process stopped before it could check them. */
 const sweepIntervalMs = 30_000
 /** Rooms are reconciled concurrently, so that a vendor request that hangs for one room does not block the others. */
 const maxConcurrent = 32
@@ -55,8 +55,8 @@ interface Progress {
   /** When this process first saw the operation in its current status. */
   readonly seenAt: number
   /**
-   * When reconciliation first showed that an accepted command had no effect. This is not persisted, so both reconciliation checks are
-   * repeated after a restart.
+   * When a reconciliation check first showed that an accepted command had no effect. This time is not persisted, so after a restart, both
+   * the first check and the confirming second check are repeated.
    */
   firstCheckAt?: number
   /** When to retry if the vendor gave no clear response. */
@@ -103,11 +103,11 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
       return retryAt
     }
     const { roomId, status, answeredAt, requestedAt } = operation
-    // Start the wait no later than when this process first saw the operation's status, in case the system clock has been adjusted since
-    // the timestamp was stored.
+    // Measure the wait from the stored timestamp, or from when this process first saw the operation's status if that is earlier. The system
+    // clock may have been adjusted since the timestamp was stored.
     const afterWaiting = (waitMs: number): number =>
       Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
-    // The second reconciliation check always waits for the full confirmation timeout, even if the first one ran early.
+    // Do not run the second reconciliation check until the confirmation timeout has fully elapsed, even if the first check ran early.
     if (firstCheckAt !== undefined) {
       return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
     }

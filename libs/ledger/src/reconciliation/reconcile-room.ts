@@ -53,7 +53,7 @@ export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
 }
 
 /**
- * Runs a reconciliation check that the service started itself. The room's eligibility is evaluated after its mutex is acquired.
+ * Runs a reconciliation check that no client requested. Whether the room should be checked is decided after the room's mutex is acquired.
  * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find the room and it may not be marked as
  *   destroyed yet
  */

@@ -10,7 +10,7 @@ import { createOperationReconciler } from './operation-reconciler.js'
 
 /** The vendor times out an API call after 3 seconds and does not execute it after that (TRTC documentation, page 63398). */
 const vendorTimeoutMs = 3000
-/** How long to wait before checking an operation with the vendor when no callback is expected, in case one arrives after all. */
+/** The delay before checking an operation with the vendor when no callback is expected. It gives an unexpected callback time to arrive. */
 const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 const maxQuietMs = 3_000

@@ -15,7 +15,7 @@ import { deriveId } from '../envelope.js'
 import { fetchRoomObservation, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
-  /** How long after an inconclusive call the vendor might still execute it, in milliseconds. */
+  /** How long the vendor might still execute a call after the call ended without a clear outcome, in milliseconds. */
   readonly graceMs: number
 }
 
@@ -23,7 +23,7 @@ export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
  * Resolves an operation that no callback has confirmed, by reading the room from the vendor.
  *
  * The operation is confirmed if the room matches the request, or if the vendor accepted the request and the room does not contradict it.
- * Otherwise, it is rejected. If the vendor accepted the request, the room must contradict it in two separate reconciliation checks.
+ * Otherwise, it is rejected. A request that the vendor accepted is rejected only if two separate reconciliation checks contradict it.
  * @param wasContradictedBefore is true if this function returned `contradicted` at least `secondCheckMs` ago
  * @returns `ended`, `contradicted` if a second check must confirm the contradiction, or `open` if the check must be repeated
  */

@@ -32,8 +32,8 @@ export interface InvalidPresenceCallback {
 export type OnAirCallback = SeatsCallback | PresenceCallback | InvalidPresenceCallback
 
 /**
- * Reads `SeatList`. If any seat is unreadable, it records a validation error and returns undefined. Otherwise, a seat with an unreadable
- * account ID would look free.
+ * Reads `SeatList`. If any seat is unreadable, this records a validation error and returns undefined, so that a seat with an unreadable
+ * account ID is never mistaken for a free seat.
  */
 export const readSeatList = (body: FieldReader): readonly Seat[] | undefined => {
   const seats = body.objects('SeatList')?.map(readSeat)
@@ -70,7 +70,9 @@ export const listNamedAccounts = (content: VendorObject, body: FieldReader): rea
   return accounts?.every((account) => account !== undefined) ? accounts : undefined
 }
 
-/** Reads which members went online or offline. If that is missing or invalid, it records a validation error and returns undefined. */
+/**
+ * Reads which members went online or offline. If that information is missing or invalid, records a validation error and returns undefined.
+ */
 export const readPresence = (body: FieldReader): Omit<PresenceCallback['data'], 'roomId'> | undefined => {
   const accounts = readMemberAccounts(body)
   if (!accounts) {

@@ -142,8 +142,8 @@ interface DecodedCallback {
 }
 
 /**
- * Parses a seat or member callback. The record for storage is built only when needed, because most member callbacks concern viewers and are
- * not stored.
+ * Parses a seat or member callback. The stored form of the callback is built lazily, because most member callbacks are about viewers and
+ * are never stored.
  */
 const readOnAirCallback = (
   { raw, text, command, content, body, now }: DecodedCallback,
@@ -177,8 +177,8 @@ const readOnAirCallback = (
   const callback = toEvidence()
   const { id } = computeCallbackIds({ sdkAppId, command, roomId, body: content, callback })
   const onAir = { type: 'SeatsChanged', data: { roomId, seats: change }, ...details, id, callback } as const
-  // A callback is forwarded only if it is stored with its request. The `SeatsChanged` event already has the request, so the additional
-  // stored copy omits it. Otherwise, the callback would be forwarded twice.
+  // A callback is forwarded if it is stored together with its HTTP request. The `SeatsChanged` event already includes the request, so omit
+  // it from the second stored copy. Otherwise, the callback would be forwarded twice.
   return isKept
     ? { kind: 'kept', command, callback: toEvidence({ ...raw, request: undefined }), onAir }
     : { kind: 'ignored', command, onAir }
@@ -283,7 +283,8 @@ export interface CallbackIdentity {
 
 /**
  * Computes a callback's event ID, which is the same for every delivery. The result also has a `formerId` function, which computes the
- * legacy ID from the raw bytes instead of the parsed content. The legacy ID detects the redelivery of a callback stored under that ID.
+ * legacy ID from the raw bytes instead of the parsed content. It is needed to recognize the redelivery of a callback that was stored under
+ * a legacy ID.
  */
 export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }: CallbackIdentity) => {
   const computeId = (...parts: readonly (string | number | null | undefined)[]): string =>

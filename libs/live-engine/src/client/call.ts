@@ -62,7 +62,7 @@ export interface LiveEngineSettings {
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
-  /** The timeout for a response. No retry starts after this much time has passed. The vendor can take up to 3000 ms to respond. */
+  /** The timeout for a response, which is also the deadline for starting a retry. The vendor can take up to 3000 ms to respond. */
   readonly timeoutMs: number
   /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (see https://trtc.io/document/63398). */
   readonly rateLimit?: number

@@ -1,6 +1,6 @@
 import type { ProxySettings } from '#outbound'
 
-/** The result of an HTTP request. For status 200, it has the response body. Otherwise, it has a failure code and the error body, if any. */
+/** The result of an HTTP request: the response body if the status is 200, or else a failure code and any error body. */
 export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }

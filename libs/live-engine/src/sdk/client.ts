@@ -16,7 +16,7 @@ export interface ClientOptions {
   readonly adminAccount: string
   /** The application's secret key, which signs each call (the UserSig). The key itself is never sent. */
   readonly secretKey: string
-  /** The timeout for a response. No retry starts after this much time has passed. Defaults to 5000. */
+  /** The timeout for a response in milliseconds, which is also the deadline for starting a retry. Defaults to 5000. */
   readonly timeoutMs?: number
   /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application. */
   readonly rateLimit?: number

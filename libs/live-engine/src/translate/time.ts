@@ -15,7 +15,7 @@ const units = [
   { below: 1e20, inMs: 1e-6 },
 ]
 
-/** A non-integer is accepted as a timestamp only if it is at least this large. As Unix seconds, this value is a date in 1978. */
+/** The smallest number with a fractional part that is accepted as a timestamp. In Unix seconds, it is a date in 1978. */
 const minFractionalTime = 2 ** 28
 
 /**

@@ -108,7 +108,7 @@ const replayWindowMs = 60_000
 /**
  * Limits how long an intercepted signature can be replayed. A signature is valid for one minute after its RequestTime, so a sender whose
  * clock is a minute ahead would extend the window to two minutes. To prevent this, a signature also expires one minute after it is first
- * seen. Every sender therefore gets the same one-minute window.
+ * seen. The window is therefore at most one minute, even if the sender's clock is ahead.
  * @returns a function that checks whether a valid signature is still within its window
  */
 export const createReplayWindow = () => {

@@ -59,7 +59,7 @@ export const seatsChangedCallbackType = 'Mic.CallbackAfterSeatInfoChanged'
 
 export const memberStateCallbackType = 'Live.CallbackAfterMemberStateChanged'
 /**
- * An alias for the member state callback. Some vendor examples use it in the query string, but not the body (see
+ * An alias for the member state callback. Some vendor examples use it in the query string, but not in the body (see
  * https://trtc.io/document/64424).
  */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'

@@ -1,4 +1,4 @@
-/** All permission scopes. `metrics:read` grants access only to `/metrics`, and applies only if METRICS_SCOPE is `metrics:read`. */
+/** All permission scopes. `metrics:read` grants access only to `/metrics`, and has no effect unless METRICS_SCOPE is set to that scope. */
 export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin', 'metrics:read'] as const
 export type Scope = (typeof scopes)[number]
 
@@ -7,7 +7,7 @@ export type RequiredScopes = readonly Scope[] | { readonly oneOf: readonly [Scop
 /** A route is either public or restricted to credentials with the required scopes. */
 export type RouteAccess = 'public' | RequiredScopes
 
-/** The identity and scopes behind an API key or a token. */
+/** The identity and scopes associated with an API key or a token. */
 export interface Credential {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string

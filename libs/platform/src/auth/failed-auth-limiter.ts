@@ -8,11 +8,11 @@ const maxFailuresPerWindow = 100
 const maxClients = 10_000
 
 /**
- * Limits failed authentication attempts per client. Only failures are counted and throttled. A valid credential is always accepted, so
- * one client cannot lock out others behind the same NAT or proxy.
+ * Limits failed authentication attempts per client. Only failures are counted and throttled. A valid credential is always accepted, so one
+ * client cannot lock out others behind the same NAT or proxy.
  *
- * The limiter therefore does not prevent guessing: the 192 random bits of a key do that. Its purpose is to make a misconfigured client
- * back off and to alert the operator.
+ * The limiter therefore does not prevent guessing. Keys have 192 random bits, so they cannot be guessed anyway. The limiter's purpose is to
+ * make a misconfigured client back off and to alert the operator.
  *
  * @param options.onTooMany Called at most once a minute for each client that exceeds the limit.
  */

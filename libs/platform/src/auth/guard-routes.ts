@@ -15,11 +15,11 @@ declare module 'fastify' {
   }
 }
 
-/** If any of these functions throws, the error becomes the response. */
+/** Options for `guardRoutes`. If one of these callbacks throws, the error becomes the response. */
 export interface GuardRoutesOptions {
   /** The scope that `/metrics` requires. Default: public. */
   readonly metrics?: Scope | undefined
-  /** The scope that `/docs`, its assets, the OpenAPI and AsyncAPI documents, and the event schemas require. Default: public. */
+  /** The scope required for `/docs` and its assets, the OpenAPI and AsyncAPI documents, and the event schemas. Default: public. */
   readonly docs?: Scope | undefined
   /** Looks up the session of a request that has no other credential. */
   readonly session?: (request: AuthenticatedRequest) => Credential | undefined

@@ -9,7 +9,7 @@ const discoveryTimeoutMs = 5_000
 /** How long to wait before contacting the issuer again after a failed request. */
 const failureCooldownMs = 1_000
 const keyCacheMaxAgeMs = 600_000
-/** The minimum time between two fetches of the key set, no matter how many tokens have an unknown key ID. */
+/** The minimum time between two fetches of the key set. It applies even if many tokens with an unknown key ID arrive. */
 const refetchCooldownMs = 30_000
 /** How far the issuer's clock may be ahead of ours. Clients often use a token immediately after it is issued. */
 const clockToleranceSeconds = 5

@@ -100,7 +100,7 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
       return session
     },
     /**
-     * Rejects a request that comes from another website. That site could otherwise sign the user in to someone else's account.
+     * Rejects a request that comes from another website. Otherwise, that site could sign the user in as someone else.
      * @throws Problem 403
      */
     rejectCrossSite: (request: FastifyRequest): void => {

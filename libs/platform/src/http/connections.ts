@@ -68,8 +68,8 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       return server
     },
     /**
-     * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away. Any
-     * connection that is still open after the grace period is closed then.
+     * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away. All
+     * other connections are closed when the grace period ends, if they are still open.
      * @param gracePeriodMs The time for requests in flight to finish and for clients to read the responses.
      * @returns a function to call once all connections are closed.
      */
@@ -158,8 +158,8 @@ const findSliceEnd = (chunk: Buffer, start: number): number => {
 }
 
 /**
- * Disconnects a client that does not read its response within the timeout. If the unread bytes of all clients exceed the limit, the
- * clients with the oldest responses are disconnected first. Streams and exports, which are still being written, handle slow readers
+ * Disconnects a client that does not read its response within the timeout. If the unread bytes of all clients exceed the limit, the clients
+ * with the oldest responses are disconnected first. Streaming responses and exports are not covered, because they handle slow readers
  * themselves.
  * @returns a function to call for each finished response.
  */

@@ -1,6 +1,6 @@
 import { ValidateBy, ValidateIf } from 'class-validator'
 
-/** Allows a field to be omitted. Unlike with `@IsOptional()`, `null` is validated like any other value and fails. */
+/** Allows a field to be omitted. Unlike `@IsOptional()`, this decorator does not skip validation for `null`, so `null` is rejected. */
 export const Optional = () => ValidateIf((_, value) => value !== undefined)
 
 /**

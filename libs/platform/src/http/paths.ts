@@ -10,8 +10,8 @@ const encodedCallbackPath = /^(\/callbacks)\/.*%.*/
 const encodedFirstSegment = /^\/[^/]*%.*/
 
 /**
- * Returns a request's path in a form that is safe to log and display. It removes the query string, which may contain a signature, and the
- * secret in the callback path. It also truncates a path that could be a percent-encoded form of the callback path.
+ * Returns a request's path in a form that is safe to log and display. It removes the secret from the callback path. It drops the query
+ * string, which may contain a signature. It also truncates a path that could be a percent-encoded form of the callback path.
  * @param url The request target as received. HTTP allows either a path or an absolute URL.
  */
 export const toRedactedPath = (url: string): string =>

@@ -46,9 +46,9 @@ class StrictValidationPipe extends ValidationPipe {
   }
 
   /**
-   * Validates query parameters and drops the blank ones, which dashboards send when a field is cleared. Validation also runs before they
-   * are dropped. A blank unknown parameter is therefore still rejected. So is a blank `dryRun`, which would otherwise default to a real
-   * run.
+   * Validates query parameters and drops the blank ones, which dashboards send when a field is cleared. The parameters are validated before
+   * the blank ones are dropped, so an unknown parameter is rejected even if it is blank. A blank `dryRun` is rejected too, because dropping
+   * it would cause a real run.
    */
   private async checkQuery(query: object, metadata: ArgumentMetadata): Promise<unknown> {
     const validated = await this.check(query, metadata)

@@ -1,7 +1,7 @@
 import type { LoggerService } from '@nestjs/common'
 import type { Level, Logger } from 'pino'
 
-/** Sends Nest's own messages to pino. Nest announces every module and route at startup, so its `log` level becomes `debug`. */
+/** Sends Nest's own messages to pino. Nest's `log` level is mapped to `debug`, because Nest announces every module and route at startup. */
 export class NestLoggerAdapter implements LoggerService {
   constructor(private readonly logger: Logger) {}
 

@@ -11,7 +11,8 @@ export const isVariableSet = (env: Environment, variable: string): boolean => un
 
 /**
  * Fills in unset variables from a `.env` file. An empty variable counts as unset.
- * @param file The file's path. A missing file is ignored. UTF-8, UTF-16, byte order marks, all line endings, quotes, and `export` work.
+ * @param file The file's path. A missing file is ignored. The file may use UTF-8 or UTF-16, a byte order mark, any line endings, quotes,
+ *   and `export`.
  * @throws SettingsError if the file is unreadable, or if a line has a variable name without `=`, which would otherwise be ignored silently.
  */
 export const withEnvFile = (env: Environment, file: string): Environment => {
@@ -38,7 +39,7 @@ const readText = (file: string): string => {
 /** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
 const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_RECORD_ON_AIR']
 
-/** Lists the environment variables that are set and configure the real vendor API, including misspelled ones. */
+/** Lists the variables for the real vendor API that are set in the environment, including any with misspelled names. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
     (name) => /^\W*LIVE_/i.test(name) && !sharedVariables.includes(name) && !isKubernetesVariable(name) && isVariableSet(env, name),

@@ -51,7 +51,7 @@ export const checkFileAccess = (path: string, mode = constants.R_OK | constants.
 
 /**
  * Checks that a directory is writable by creating and removing a subdirectory. If the directory does not exist, its nearest existing
- * ancestor is tested. A permission check is not enough, because root passes it even in places such as `/proc`. Nothing can be created
+ * ancestor is tested. Checking permissions is not enough, because root appears to have write access even to `/proc`. Nothing can be created
  * there, and Node's recursive `mkdir` would hang.
  * @returns a description of the problem and its fix, or undefined if the directory is writable.
  */

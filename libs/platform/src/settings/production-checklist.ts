@@ -38,10 +38,11 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
   const allowsAnySender = live.callbackAllowedIps?.check(documentationAddress) ?? true
   /** Whether each checklist item applies to this deployment. Items that are not listed here always apply. */
   const appliesById: Readonly<Record<string, boolean>> = {
-    // Report this item only for the sandbox's key file, which has a single key. With any other file, key sharing cannot be detected.
+    // Show this item only if the service uses the sandbox's key file, which has a single key. With any other file, there is no way to tell
+    // whether clients share a key.
     'api-keys': basename(settings.apiKeysFile ?? '') === 'sandbox-api-keys.json',
     'metrics-closed': !isLocal || isBehindProxy || metricsScope !== undefined,
-    // Without TLS, the driver does not send the password, so the item applies only if the URL contains the default password.
+    // Without TLS, the driver does not send the password. In that case, this item applies only if the URL contains the default password.
     'store-password': hasStorePassword && (hasStoreTls || hasDefaultPassword),
     'store-tls': eventStore.kind === 'eventstoredb',
   }

@@ -10,15 +10,15 @@ export const unquote = (rawValue: string): string => {
   return match ? unquote(match.slice(1).join('')) : value
 }
 
-/** Checks for a quote that `unquote` could not pair, as in `"data" # comment`. */
+/** Checks for a quote that `unquote` did not remove because it does not enclose the whole value, as in `"data" # comment`. */
 export const hasStrayQuote = (value: string): boolean => /^["'`“‘]|["”]$/.test(value)
 
 /** Checks for `${NAME}`, and for the `$(NAME)` that Kubernetes leaves in place if the variable is undefined. */
 export const hasPlaceholder = (value: string): boolean => /\$\{[^}]*\}|\$\([A-Za-z_]\w*\)/.test(value)
 
 /**
- * Checks for other syntax that nothing has expanded in a path: `$HOME/ledger`, `%APPDATA%\ledger`, `{DATA_DIR}/ledger.db`, `~user/ledger`,
- * `./~/ledger`, or a trailing comment.
+ * Checks a path for other kinds of unexpanded shell or template syntax: `$HOME/ledger`, `%APPDATA%\ledger`, `{DATA_DIR}/ledger.db`,
+ * `~user/ledger`, `./~/ledger`, or a trailing comment.
  */
 export const hasShellSyntax = (path: string): boolean => /\$[A-Za-z_{(]|\{[A-Z_]+\}|(^|[/\\])%\w+%|^~[^/\\]|[/\\]~[/\\]|\s#/.test(path)
 

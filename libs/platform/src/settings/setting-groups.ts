@@ -7,7 +7,7 @@ import { expandHomeDirectory } from './raw-values.js'
 import type { SettingsReader } from './settings-reader.js'
 
 /**
- * The shortest prefix allowed for a trusted proxy range, based on the largest private networks (10.0.0.0/8 and fc00::/7). A wider range
+ * The minimum prefix length of a trusted proxy's IP range, based on the largest private networks (10.0.0.0/8 and fc00::/7). A wider range
  * would include clients, who could then spoof their IP address.
  */
 const minProxyPrefixLength = { ipv4: 8, ipv6: 7 }

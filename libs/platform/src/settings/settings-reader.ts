@@ -18,7 +18,10 @@ export type SettingsReader = ReturnType<typeof createSettingsReader>
  */
 export const createSettingsReader = (env: Environment) => {
   const problems: SettingProblem[] = []
-  /** The variables whose values could not be read. They count as unset. Further errors about them are suppressed, as they would mislead. */
+  /**
+   * The variables whose values could not be read. They count as unset, and further errors about them are suppressed because those errors
+   * would be misleading.
+   */
   const unreadable = new Set<string>()
   const report = (variable: string, message: string): void => {
     if (!unreadable.has(variable)) {
@@ -45,7 +48,10 @@ export const createSettingsReader = (env: Environment) => {
     return value || undefined
   }
 
-  /** Removes the quotes from a path and expands `~`. Rejects a likely mistake that would make the service start in an empty directory. */
+  /**
+   * Removes the quotes from a path and expands `~`. Rejects a path that is probably a mistake and would make the service start in an empty
+   * directory.
+   */
   const resolvePath = (variable: string, rawPath: string): string | undefined => {
     const intendedPath = expandHomeDirectory(unquote(rawPath))
     if (existsSync(intendedPath)) {

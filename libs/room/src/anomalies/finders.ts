@@ -31,7 +31,8 @@ const findOwnerGaps = ({ facts, snapshot, emptied }: AnomalySearchInput) => {
 }
 
 /**
- * Finds owner changes that a reconciliation check discovered, that no callback reported, and that were not requested through this service.
+ * Finds owner changes that only a reconciliation check discovered. They were neither reported by a callback nor requested through this
+ * service.
  */
 const findUnreportedOwners = ({ placed, operations }: AnomalySearchInput) =>
   findReconciledOwnerChanges(placed).filter((change) => !wasOwnerChangeRequested(operations, change))
@@ -103,7 +104,7 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
 
 /**
  * Finds operations that the vendor accepted but did not carry out. The evidence is the request event and the rejection event. Earlier
- * releases did not record the rejection, so the reconciliation check that revealed the failure is used if the rejection is missing.
+ * releases did not record a rejection event. In that case, the reconciliation check that revealed the failure takes its place.
  */
 const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {

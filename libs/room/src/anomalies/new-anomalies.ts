@@ -9,7 +9,7 @@ import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
 
 /**
  * Finds the anomalies that were added between two states of a room, without searching its whole history. This shortcut covers the common
- * case: a callback arrives in order, the room is active, and the account has made changes to the room before.
+ * case: a callback arrives in order, the room is active, and the account that made the change has acted in the room before.
  * @returns The new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched.
  */
 export const findNewAnomalies = (

@@ -55,7 +55,10 @@ export const withReviews = (anomaly: Anomaly, { reviews }: RoomState): Anomaly =
   return matching.length === 0 ? anomaly : { ...anomaly, reviews: matching.map(({ review }) => review) }
 }
 
-/** Returns the key that is used to identify and sort the anomalies of a room. The last ID in `eventIds` refers to the anomalous event. */
+/**
+ * Returns the key that identifies an anomaly within its room and determines its sort order. The last ID in `eventIds` refers to the
+ * anomalous event.
+ */
 export const getAnomalyKey = ({ knownAt, occurredAt, eventIds, kind }: Anomaly): readonly string[] => [
   knownAt,
   occurredAt,

@@ -143,7 +143,8 @@ class SeatTracker {
   }
 
   private assignSeat({ index, account }: Seat, event: OnAirEvent): void {
-    // Ignore a seat whose occupant has not changed. The vendor may list such seats, and that must not put an offline account back on air.
+    // Ignore a seat whose occupant has not changed. The vendor may list unchanged seats, and processing one would put an offline account
+    // back on air.
     if ((this.holderOfSeat.get(index) ?? null) === account) {
       return
     }

@@ -15,7 +15,7 @@ export interface SeatObservation {
 export interface SeatDifferences {
   /** The seats whose occupant differs from the recorded occupant, ordered by index. */
   readonly seats: readonly Seat[]
-  /** The last time at which the recorded occupants of these seats were all known to be correct, or `null` if there is no such time. */
+  /** The last time at which the ledger was known to be correct about all of these seats, or `null` if there is no such time. */
   readonly lastKnownAt: string | null
 }
 

@@ -1,6 +1,6 @@
 /**
- * Answers historical queries by reading the events of one timeline segment and only the summaries of the other segments. Each function
- * returns the same result as replaying the room's full history. `index` is the position of the segment in `segments`.
+ * Answers historical queries by reading the events of only one timeline segment. For the other segments, only their summaries are used.
+ * Each function returns the same result as replaying the room's full history. `index` is the position of the segment in `segments`.
  */
 import { applyUncertainty, groupByRoomLife, matchesOccurredAtFilter, type RoomStateAsOf } from '../as-of.js'
 import type { RecordedFact } from '../events.js'

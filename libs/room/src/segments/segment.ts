@@ -72,14 +72,14 @@ export interface TimelineSegment {
    */
   readonly previousOwnerEnd: Pick<TimeInterval, 'until' | 'untilWithin'> | undefined
   /**
-   * The lowest revisions among this segment's facts, counting only the broadcast that was ongoing when the segment started. They are used
-   * to detect late arrivals in earlier segments.
+   * The lowest revisions among this segment's facts. Only facts from the broadcast that was ongoing at the segment's start are counted. The
+   * revisions are used to detect late arrivals in earlier segments.
    */
   readonly lowestRevisions: LowestRevisions
   /**
-   * The owner changes that are used to detect late owner changes in earlier segments. A change in the ongoing broadcast is listed if its
-   * revision is the lowest so far in this segment. For example, if the revisions in chronological order are 8, 9, and 5, then 8 and 5 are
-   * listed.
+   * A subset of this segment's owner changes in the ongoing broadcast, used to detect whether a change in an earlier segment was recorded
+   * late. Going through the changes in chronological order, a change is kept if it has the lowest revision seen so far. For example, the
+   * revisions 8, 9, and 5 yield 8 and 5.
    */
   readonly firstRecordedOwnerChanges: readonly { readonly at: string; readonly revision: number }[]
 }

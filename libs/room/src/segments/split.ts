@@ -64,8 +64,8 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
   /** True while the order of simultaneous owner changes is undecided. The next fact that reports an owner decides the order. */
   let hasUnresolvedTie = false
   /**
-   * The time until which the start of the current ownership may still change. When a reconciliation check finds a new owner, a callback
-   * dated up to a minute later can replace the check as the start of that ownership.
+   * The time at which the current owner's start time becomes final. If a reconciliation check found the owner, a callback dated up to a
+   * minute after the check can still supply the exact start time.
    */
   let ownerSettlesAtMs = -Infinity
   let { owner } = lifecycle
@@ -101,8 +101,8 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
 }
 
 /**
- * True if the first fact of a broadcast is enough to establish its start, without looking at later facts. For a re-created room, the fact
- * must be `RoomCreated` or a reconciliation check that reports the owner.
+ * True if this fact, the first of its broadcast, proves that the broadcast has started, regardless of any later facts. For a re-created
+ * room, the fact must be `RoomCreated` or a reconciliation check that reports the owner.
  */
 const isCertainStart = ({ life, summary: { type, to } }: TimelineFact): boolean =>
   life === 1 || type === 'RoomCreated' || (type === 'RoomObserved' && to !== undefined)

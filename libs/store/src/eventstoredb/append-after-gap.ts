@@ -32,8 +32,8 @@ export const createRevisionGapAppender =
 const isRealEvent = ({ type }: RecordedEvent): boolean => type !== placeholderEventType
 
 /**
- * Reads the log and filters out placeholder events. Placeholders count toward the read's limit, so further reads make up for the events
- * that were filtered out.
+ * Reads the log and filters out placeholder events. The server counts placeholders toward the limit, so this function reads again if
+ * filtering left too few events.
  */
 export async function* readLogWithoutPlaceholders(
   readLog: (options: ReadAllOptions) => AsyncIterable<RecordedEvent>,

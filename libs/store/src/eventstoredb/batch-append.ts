@@ -85,8 +85,8 @@ export const createBatchAppender = (connection: EsdbConnection) => {
     pendingByCall.set(call, handleResponses(call))
     return call
   }
-  // The call requires the cluster leader. Otherwise, a follower node would forward the appends, and the client would never reconnect to a
-  // new leader.
+  // The call must go to the cluster leader. Without this requirement, a follower node would forward the appends, and the client would never
+  // reconnect to a new leader.
   const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
 
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
@@ -125,8 +125,8 @@ const handleResponses = (call: BatchCall): PendingAppends => {
   }
   call.on('data', (response: BatchResponse) => {
     const error = response.getError()
-    // Errors such as "Server Is Not Ready" affect the whole node, not just one append. Other kinds of gRPC calls fail on such an error, so
-    // fail this call too.
+    // Errors such as "Server Is Not Ready" affect the whole node, not just one append. Such an error would end any other kind of gRPC call,
+    // so end this call too.
     if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
       abandonServer(call, error.getMessage())
       return

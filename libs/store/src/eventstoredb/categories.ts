@@ -21,7 +21,7 @@ interface LinkedEvent {
 
 /**
  * Finds the newest events of a category, such as `room`, through the links that the `$by_category` system projection writes to `$ce-room`.
- * A filtered read of the log would have to scan past all newer events, and a projection rebuild writes a very large number of those.
+ * A filtered read of the log would be slow, because it has to scan all newer events, and there are very many after a projection rebuild.
  *
  * @param retryForMs How long to retry while the server is unavailable.
  */
@@ -82,8 +82,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     /** Counts the events in a category that `$by_category` has not linked yet, up to 500. */
     countUnlinked: async (category: string): Promise<number> => {
       const prefix = `${category}-`
-      // Read the recent events first and the category stream second. An event that gets its link between the two reads then counts as
-      // linked.
+      // Read the recent events before the category stream, so that an event that is linked between the two reads is not counted as
+      // unlinked.
       const recentEvents = await readRecentEvents()
       const linkedPosition = await findLastLinkedPosition(category)
       const includesAllUnlinked = recentEvents.length < recentEventCount || (await isLinked(recentEvents.at(-1)!))
@@ -91,8 +91,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
       const candidates = includesAllUnlinked
         ? recentEvents.filter(({ stream }) => stream.startsWith(prefix))
         : await readLogRange(connection, timeouts, { direction: 'forwards', limit: maxUnlinkedCount, prefixes: [prefix], from })
-      // Do not count link events (`$>`) from other programs. The server may add such a link to the category of its target instead of this
-      // one.
+      // Do not count link events (`$>`) written by other programs. The server may file such an event under the category of the event that
+      // it points to, so it might never appear in this category stream.
       return candidates.filter(({ position, type }) => position > linkedPosition && type !== '$>').length
     },
 

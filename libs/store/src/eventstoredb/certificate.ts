@@ -6,8 +6,8 @@ import { decodeText } from '#formats'
 const handshakeTimeoutMs = 3_000
 
 /**
- * Inspects the certificate of each host in a connection string. The client reports most certificate problems with the same message, and
- * some not at all.
+ * Inspects the certificate of each host in a connection string. This is needed because the client gives the same message for most
+ * certificate problems, and does not report others at all.
  *
  * @returns The problem with the first invalid certificate and how to fix it, or undefined if there is none or no host uses TLS.
  */

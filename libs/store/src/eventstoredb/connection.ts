@@ -82,7 +82,7 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
   if (!/^esdb(\+discover)?:\/\//.test(connectionString)) {
     throw createInvalidError('it must begin with esdb:// or esdb+discover://')
   }
-  // The client ignores this option with only a warning, which would mislead the operator who set it.
+  // The client ignores this option and only prints a warning, so the operator who set it would wrongly assume that it works.
   if (/tlsVerifyCert=false/i.test(connectionString)) {
     throw createInvalidError('tlsVerifyCert=false has no effect. Set tlsCAFile to the CA certificate instead')
   }

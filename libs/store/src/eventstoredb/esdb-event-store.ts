@@ -31,8 +31,8 @@ export interface EsdbEventStoreDeps {
  * Failed calls are retried for `retryForMs`, and appends keep their event IDs and expected revision. Subscriptions reconnect indefinitely.
  * System streams, whose names start with `$`, are hidden.
  *
- * The server does not report whether it deduplicated an append. If the returned position was already known to exist before the append,
- * `idempotent` is true. Otherwise it is `unknown`.
+ * The server does not report whether it deduplicated an append. `idempotent` is true if the log was known to have reached the returned
+ * position before the append, and `unknown` otherwise.
  */
 export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: EsdbEventStoreDeps): EventStore => {
   const { closing } = connection

@@ -107,8 +107,8 @@ export const createLogFollower = (
     eventsSinceLastPoll += events.length
     lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
-    // A batch that is not full counts as caught up only while the log is being polled. Without polling, the next read may not happen for a
-    // long time, and until then the subscriber's position would not advance past filtered-out events.
+    // A partial batch counts as caught up only while the log is being polled. Without polling, the next read may not happen for a long
+    // time, and the subscriber's position would stay behind any filtered-out events until then.
     const isKeepingUp = isPolling && after === livePosition
     const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
     if (caughtUp || isKeepingUp) {

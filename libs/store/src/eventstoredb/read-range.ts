@@ -15,7 +15,7 @@ interface ReadTimeouts {
 
 /**
  * Reads a small range of the log. Returns fewer events than the limit only at the end of the log. The server counts tombstones (markers of
- * deleted streams) toward the limit, so the read is repeated with a larger limit if they made the result too short.
+ * deleted streams) toward the limit, so if too few events are returned, the read is repeated with a larger limit.
  */
 export const readLogRange = async (
   connection: EsdbConnection,

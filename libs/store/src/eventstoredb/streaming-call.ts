@@ -5,7 +5,9 @@ import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc
 type Metadata = NonNullable<Parameters<StreamsClient['read']>[1]>
 type CallOptions = NonNullable<Parameters<StreamsClient['read']>[2]>
 
-/** Private methods of the EventStoreDB client. They are safe to use, because `package.json` pins the final version of that package. */
+/**
+ * Private methods of the EventStoreDB client. They will not change, because `package.json` pins the client package to its final release.
+ */
 interface ClientInternals {
   GRPCStreamCreator<Call>(
     client: typeof StreamsClient,
@@ -19,8 +21,9 @@ interface ClientInternals {
 /**
  * Prepares a gRPC call without a deadline, using the client's own connection and credentials.
  *
- * @param openCalls A cache of open calls, so that they can be reused. With a cache, the call must go to the cluster leader. A follower node
- * rejects it with the leader's address, and the client reconnects there. Without a cache, any node can serve the call.
+ * @param openCalls A cache of open calls, so that they can be reused. If a cache is passed, the call must go to the cluster leader. A
+ *   follower node rejects the call and returns the leader's address, and the client reconnects to the leader. Without a cache, any node can
+ *   serve the call.
  * @returns A function that starts the call.
  */
 export const prepareStreamingCall = <Call>(

@@ -16,7 +16,7 @@ interface RoomProjection {
 }
 
 /**
- * Runs the projections in this process, for stores that cannot run them. A room's events are projected when its output is read. Each
+ * Runs projections in this process if the store has no projection engine. A room's events are projected when its output is read. Each
  * entry depends on only one event, so `readEmittedFor` projects only the events that it is given, and nothing is cached.
  *
  * @example

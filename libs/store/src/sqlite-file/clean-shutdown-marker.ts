@@ -25,10 +25,10 @@ export const writeCleanShutdownMarker = (file: string): void => {
 }
 
 /**
- * Compares a file with its marker, then deletes the marker so that it can never become stale.
+ * Compares a file with its marker, then deletes the marker so that an outdated marker is never used.
  *
  * @returns `altered` if the file differs, even if it is only a copy with a new modification time. Returns `none` after a crash, or if
- * another release wrote the marker in a different format.
+ *   another release wrote the marker in a different format.
  */
 export const consumeCleanShutdownMarker = (file: string): 'intact' | 'altered' | 'none' => {
   let marker: string

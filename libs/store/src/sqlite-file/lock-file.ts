@@ -4,7 +4,8 @@ import { DatabaseSync } from 'node:sqlite'
  * Locks other instances out of a SQLite file, while other threads and read-only tools can still open it.
  *
  * The lock is an exclusive transaction on an empty database named `{path}-lock`, so the operating system releases it even if the process
- * crashes. The lock file is never deleted, because another process could be locking the deleted file at that moment.
+ * crashes. The lock file is never deleted, because another process could be locking it at that moment and would end up holding a lock on a
+ * deleted file.
  *
  * @returns The lock. Dispose of it to release it.
  * @throws a SQLite error that satisfies `isSqliteBusyError`, if the file is already locked

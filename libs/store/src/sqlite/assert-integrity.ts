@@ -11,8 +11,8 @@ export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
   readonly maxInlineBytes: number
   /**
-   * How long to wait for the worker's integrity check when opening the file. After a clean shutdown, the file opens immediately, and the
-   * check starts after this delay instead.
+   * How long opening the file waits for the worker's integrity check. After a clean shutdown, there is no wait, and this value is instead
+   * the delay before the check starts.
    */
   readonly waitMs: number
 }

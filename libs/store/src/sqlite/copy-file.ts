@@ -37,8 +37,8 @@ export const createCompactedCopy = async (from: string, to: string, signal: Abor
 
 const vacuumInto = (from: string, to: string): void => {
   rmSync(to, { force: true })
-  // Create the file first to set its permissions. SQLite accepts an existing empty file. A file created by SQLite would be readable by
-  // other users.
+  // Create the file in advance with restricted permissions, because a file created by SQLite would be readable by other users. SQLite
+  // accepts an existing empty file.
   writeFileSync(to, '', { mode: 0o600 })
   {
     using db = new DatabaseSync(from, { readOnly: true })

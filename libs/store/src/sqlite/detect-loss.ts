@@ -53,7 +53,7 @@ export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent):
   const descriptor = openSync(getLastPositionFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
     writeSync(descriptor, serializeHead(head), 0, 'latin1')
-    // A new file must be synced once. After that, its size never changes.
+    // Only a new file needs an fsync, because later writes never change its size.
     fsyncSync(descriptor)
   } catch (error) {
     closeSync(descriptor)
@@ -75,8 +75,8 @@ export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent):
 const identityCheckIntervalMs = 200
 
 /**
- * Creates a check that the paths of the open database and its write-ahead log still point to the same files. A deleted or replaced file
- * stays open, and everything written to it is lost when the process exits.
+ * Creates a function that checks that the open database and its write-ahead log have not been deleted or replaced. The process can still
+ * write to such a file, but everything that it writes is lost when it exits.
  *
  * @param path The database path as configured, so that a changed symbolic link is detected too.
  * @param walPath The path of the write-ahead log, which exists after the first read.

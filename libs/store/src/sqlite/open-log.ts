@@ -88,7 +88,8 @@ const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
     logPage: (after, end, prefixes, limit) => {
       const { events, position } = getPageAfter(after, end)
       const matching = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
-      // If the limit truncates the page, the cached end position would be wrong, so read the page again with the limit.
+      // The cached end position is valid only for the whole page. If the page has more events than the limit allows, read it again with the
+      // limit.
       return matching.length <= limit ? { events: matching, position } : reader.logPage(after, end, prefixes, limit)
     },
   }

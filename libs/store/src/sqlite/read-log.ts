@@ -82,7 +82,10 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
 const buildPrefixCondition = (prefixCount: number): string =>
   Array.from({ length: prefixCount }, () => 'instr(stream, ?) = 1').join(' OR ') || 'false'
 
-/** The query's last parameter is the limit. It is written as `+?`, because SQLite would replan the query for each value of a bare `?`. */
+/**
+ * The query's last parameter is the limit. It is written as `+?`, because with a bare `?`, SQLite would recompute the query plan for each
+ * value.
+ */
 const prepareEventQuery = (db: DatabaseSync, where: string, order: string): StatementSync => {
   const columns = 'position, stream, revision, id, type, data, metadata, checksum'
   const statement = db.prepare(`SELECT ${columns} FROM events WHERE ${where} ORDER BY ${order} LIMIT +?`)
@@ -155,7 +158,8 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
 }
 
 /**
- * Wraps a reader so that every read fails once the store is closed, reports corruption, and throws the errors of the `EventStore` port.
+ * Wraps a reader with error handling. The wrapper rejects reads once the store is closed, reports corruption, and converts errors to those
+ * of the `EventStore` port.
  *
  * @param getReader Returns the current reader, which changes when the file is replaced.
  * @param reconnect Reopens the file. A reader in another thread needs it, because the writer may replace the file at any time.

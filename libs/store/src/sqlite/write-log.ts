@@ -16,7 +16,8 @@ import { recordRevisionGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
 
 /**
- * An append that is already validated and serialized. An invalid event therefore fails early, before it can affect a shared transaction.
+ * An append that has already been validated and serialized. Doing this in advance keeps an invalid event from failing a transaction that it
+ * shares with other appends.
  */
 export interface PreparedAppend {
   readonly stream: string

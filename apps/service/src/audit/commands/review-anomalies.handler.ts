@@ -13,7 +13,7 @@ const indexCatchUpTimeoutMs = 5_000
 
 export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiErrorResult> {
   constructor(
-    /** The anomalies to review. To identify an anomaly, pass the ID of the last event involved in it. */
+    /** The anomalies to review. Each anomaly is identified by the ID of the last event that is involved in it. */
     readonly eventIds: readonly string[],
     /** The kinds of anomalies to review. If undefined, all anomalies of the given events are reviewed. */
     readonly kinds: readonly AnomalyKind[] | undefined,
@@ -48,7 +48,8 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
     if (!(await this.roomIndex.catchUp(indexCatchUpTimeoutMs))) {
       return { refused: 'not-caught-up' }
     }
-    // When late callbacks are reviewed explicitly, treat any delay as late. The reviewer may have listed them with a custom threshold.
+    // If the request names the `late-callback` kind, treat any delay as late. The reviewer may have found these anomalies with a custom
+    // threshold.
     const lateMs = kinds?.includes('late-callback') ? 0 : defaultLateCallbackMs
     const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
     // Wait for the room index, so that the next list of anomalies shows the reviews.

@@ -54,8 +54,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return checkpoint
     }
     const { size, note } = checkpoint
-    // Reject a checkpoint that was signed before an erasure. The export would omit the erasure's own record, so any redacted
-    // events in it would appear to have been tampered with.
+    // Reject a checkpoint that was signed before an erasure. The export would not include the record of that erasure, so the redacted
+    // events would look as if they had been tampered with.
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
       return invalidFieldError('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }
@@ -90,7 +90,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /**
    * Returns the checkpoint to base the export on, which is normally a newly signed one. Signing is not possible if the log has lost events.
-   * In that case, a CSV export uses the current tree size, and an NDJSON export uses the last checkpoint before the loss, if still valid.
+   * In that case, a CSV export uses the current tree size, and an NDJSON export uses the last checkpoint before the loss, provided that it
+   * is still valid.
    */
   private async findCurrentCheckpoint(format: 'ndjson' | 'csv'): Promise<{ size: number; note?: string } | ApiErrorResult> {
     const result = await this.checkpoints.signNow()
@@ -105,8 +106,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 
   /**
-   * Passes the export's lines through. If the log turns out not to match the Merkle tree, this notifies the checkpoint signer, so that the
-   * next request can report which events are missing.
+   * Yields the export's lines unchanged. If the export finds that the log does not match the Merkle tree, the checkpoint signer is
+   * notified. The next request can then report which events are missing.
    */
   private async *reportLoss(lines: AsyncGenerator<string>): AsyncGenerator<string> {
     try {
@@ -119,7 +120,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     }
   }
 
-  /** Returns true if the room has events, or had events that are now missing from the store. Its export can then report the loss. */
+  /**
+   * Returns true if the room has events, or had events that are now missing from the store. The second case lets an export of the room
+   * report the loss.
+   */
   private async isKnownRoom(roomId: string, restores: readonly RestoreRecord[]): Promise<boolean> {
     const roomStream = toRoomStreamName(roomId)
     const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1 }))

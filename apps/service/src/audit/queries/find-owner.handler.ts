@@ -18,7 +18,9 @@ export interface OwnerSummary {
   readonly sentence: string
 }
 
-/** The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, as far as is known today. */
+/**
+ * The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, based on all events recorded so far.
+ */
 export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomId: string
   readonly at: string

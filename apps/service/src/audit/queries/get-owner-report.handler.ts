@@ -111,7 +111,7 @@ const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: RoomLif
   if (type !== 'RoomDestroyed') {
     return { life, end, destroyed: undefined }
   }
-  // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
+  // If polling the vendor revealed that the room was destroyed, a later callback may have reported the cause.
   const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
   return { life, end, destroyed: { ...metadata, ...operations.getAttribution(metadata.operationId), eventId, cause } }
 }

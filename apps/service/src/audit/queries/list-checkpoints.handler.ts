@@ -19,7 +19,10 @@ export interface ListedCheckpoint {
 }
 
 export interface CheckpointsPage extends Page<ListedCheckpoint> {
-  /** The download path and hex SHA-256 hash of the export verifier. The hash matches the file in this release's source code. */
+  /**
+   * The download path of the export verifier, and its SHA-256 hash in hex. The verifier file in this release's source code has the same
+   * hash.
+   */
   readonly verifier: { readonly path: string; readonly sha256: string }
 }
 

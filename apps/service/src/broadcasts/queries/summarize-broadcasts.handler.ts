@@ -46,10 +46,10 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     const latestEnd = now + maxVendorClockLeadMs
     const to = options.to === undefined ? latestEnd : Math.min(Date.parse(options.to), latestEnd)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
-    // If the range might exceed `maxDays`, shorten it to start at the earliest broadcast. Finding that broadcast is slow, so do it only
-    // when needed.
+    // If the range might exceed `maxDays`, move its start forward to the earliest broadcast. Finding that broadcast is slow, so shorter
+    // ranges skip this step.
     if (isGroupedByDay(by) && to - from >= maxDays * shortestDayMs) {
-      // Subtract 1 ms, because a broadcast that ends exactly at `from` would not be counted in this range.
+      // Subtract 1 ms, because a broadcast that ends exactly at `from` would otherwise not be counted.
       from = Math.max(from, (this.roomIndex.firstBroadcastStart() ?? now) - 1)
     }
     const periods = isGroupedByDay(by) ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]

@@ -29,7 +29,7 @@ export const parseDate = (text: string, zone: string): string | null => {
     return null
   }
   const utcMidnight = Date.parse(text)
-  // If a daylight saving change occurs near midnight, the day may start under the old UTC offset or the new one, so try both.
+  // Daylight saving time may begin or end near midnight, so try the UTC offsets from both before and after the change.
   const candidates = [utcMidnight - dayMs, utcMidnight + dayMs].map((time) => utcMidnight - getOffsetMs(time, zone))
   const timesInDay = candidates.filter((time) => time + getOffsetMs(time, zone) >= utcMidnight)
   return toTimestamp(Math.min(...timesInDay))

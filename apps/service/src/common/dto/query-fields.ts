@@ -45,13 +45,15 @@ export const OptionalTime = (description: string): PropertyDecorator =>
     ParseWith(parseTime),
   )
 
-/** Like `OptionalTime`, for a request that has a `zone` parameter. A date means midnight in that zone. */
+/**
+ * Like `OptionalTime`, for a request that has a `zone` parameter. It also accepts a date, which means the start of that day in the zone.
+ */
 export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
   OptionalField(
     { type: String, format: 'date-time', description: `${description} Unix milliseconds, or a date in \`zone\`, are also accepted.` },
     IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
     Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) => {
-      // An invalid zone is reported by that parameter's own rule.
+      // An invalid zone is not reported here, because the `zone` parameter has its own validation rule.
       const zone = restorePlusSign(String(obj.zone))
       return typeof value === 'string' ? (parseTime(value) ?? parseDate(value, isUnambiguousTimeZone(zone) ? zone : 'UTC')) : value
     }),

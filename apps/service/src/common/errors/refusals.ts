@@ -146,7 +146,8 @@ const problems: {
   'bad-place': ({ field, problem }) => ({ ...invalidField(field, cursorProblems[problem].message), type: cursorProblems[problem].type }),
   'unknown-consumer': ({ name }) => subscriberNotFound('consumer', name),
   'consumer-of-another': ({ name }) => subscriberForbidden('consumer', name),
-  // Use the same message regardless of who owns the consumer, so that callers cannot discover the settings of other clients' consumers.
+  // Use the same message regardless of who owns the consumer, so that a caller cannot discover the settings of a consumer that belongs to
+  // another client.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
     detail: `The consumer ${JSON.stringify(name)} already exists with different settings (from, types), or belongs to another credential.`,

@@ -30,7 +30,9 @@ export const attachmentHeaders = (fileName: string): Record<string, string> => (
 /** Streams CSV and NDJSON files to clients. */
 export class DownloadSender {
   private readonly quota: ConcurrentStreamLimiter
-  /** All downloads share one scheduler that allows one chunk per event loop iteration, so that they cannot starve other requests. */
+  /**
+   * All downloads share one scheduler, which allows one chunk per event loop iteration. This keeps downloads from starving other requests.
+   */
   private readonly waitForNextChunk = createFairScheduler(0)
 
   constructor(private readonly options: DownloadSenderOptions) {

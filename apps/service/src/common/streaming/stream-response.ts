@@ -80,7 +80,9 @@ export const respondToHead = (reply: FastifyReply, headers: Readonly<Record<stri
   raw.end()
 }
 
-/** Merges the headers through Fastify, which lowercases their names. Otherwise, names that differ only in case would be sent twice. */
+/**
+ * Merges the headers through Fastify, which lowercases their names. Otherwise, a header could be sent twice with different capitalization.
+ */
 const writeHead = (reply: FastifyReply, headers: Readonly<Record<string, string>>): void => {
   reply.raw.writeHead(200, reply.headers(headers).getHeaders() as OutgoingHttpHeaders)
 }

@@ -1,7 +1,7 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { RequiredString } from '../../common/dto/body-fields.js'
 
-/** The maximum cursor length in characters. A cursor contains an escaped room ID, so the limit leaves space for the longest one. */
+/** The maximum cursor length in characters. It leaves enough space for the longest room ID, which a cursor contains in escaped form. */
 const maxCallbackCursorLength = 1_000
 
 @ApiSchema({ name: 'SkipBody' })

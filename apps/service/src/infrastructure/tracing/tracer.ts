@@ -54,8 +54,8 @@ export const openTracer = (endpoint: string, logger: Logger, proxy?: ProxySettin
 }
 
 /**
- * Returns the root span context of an operation's trace. It is derived from the operation ID, which every event of the operation carries,
- * so any instance can link to the trace at any time.
+ * Returns the root span context of an operation's trace. The context is derived from the operation ID. Every event of the operation
+ * contains that ID, so any instance can link to the trace at any time.
  */
 export const getOperationSpanContext = (operationId: string): SpanContext => {
   const traceId = operationId.replaceAll('-', '')

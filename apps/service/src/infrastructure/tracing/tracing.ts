@@ -32,7 +32,8 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
   const startRequestSpan = (request: FastifyRequest, reply: FastifyReply, { calls, causedBy }: RequestTrace, startTime: number): Span => {
     const operationId = causedBy ?? findOperationId(reply)
     const operation = operationId === undefined ? undefined : getOperationSpanContext(operationId)
-    // Only the request that called the vendor starts the operation's trace. A retry with the same Idempotency-Key makes no such call.
+    // Only the request that called the vendor starts the operation's trace. A retry with the same Idempotency-Key does not call the vendor,
+    // so it does not start the trace again.
     const startedOperation = causedBy === undefined && calls.length > 0
     const attributes = {
       ...getRequestAttributes(request, reply),
@@ -96,7 +97,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
     /** Records a vendor call if it was made on behalf of a request. */
     recordVendorCall: (...vendorCall: VendorCall): void => {
       const requestTrace = requests.getStore()
-      // Background work that a request started may continue indefinitely, so stop collecting when the request ends.
+      // Stop collecting vendor calls when the request ends. Background work that the request started could keep making calls indefinitely.
       if (requestTrace && !requestTrace.hasEnded) {
         requestTrace.calls.push([Date.now(), ...vendorCall])
       }

@@ -7,8 +7,8 @@ import { RECONCILER } from '../tokens.js'
 
 export interface DriftReport extends DriftScanState {
   /**
-   * The drift scan pauses when too many rooms are missing at the vendor. This is the number of those rooms that are not marked as destroyed
-   * yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused.
+   * The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as
+   * destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused.
    */
   readonly remaining: number | null
 }

@@ -15,8 +15,8 @@ export type ParsedExportLine =
   | { readonly is: 'unreadable'; readonly why: VerifierMessage }
 
 /**
- * Parses one line of an export. The line must be formatted exactly as the ledger writes it, or as `JSON.stringify` writes it after
- * parsing. Otherwise, bytes could be changed without changing the parsed value.
+ * Parses one line of an export. The line must match either the ledger's own formatting or the output of `JSON.stringify` for the parsed
+ * value. If other formatting were accepted, someone could change bytes in the line without being detected.
  */
 export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
   const text = decodeUtf8(bytes) ?? ''

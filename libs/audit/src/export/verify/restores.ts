@@ -40,8 +40,9 @@ export const attributeMismatchToBackupRestore = (
 }
 
 /**
- * Adds the restore that may have lost an older checkpoint that could not be compared. That is certain only for the checkpoint that the
- * record names, because another checkpoint of a similar size may have been signed after the restore.
+ * Extends the message that says an older checkpoint could not be compared, by naming the restore in which that checkpoint may have been
+ * lost. The loss is certain only if the restore record names that exact checkpoint, because a checkpoint of a similar size may have been
+ * signed after the restore.
  */
 export const addRestoreAsPossibleCause = (
   problem: VerifierMessage,

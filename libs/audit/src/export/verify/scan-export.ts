@@ -41,8 +41,8 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   let isExport = false
   const restores: RestoreRecord[] = []
   /**
-   * The lines at which a stream skips revisions. They are reported only at the end, because a restore record later in the file may account
-   * for them.
+   * The lines at which a stream skips revisions. These gaps are reported only after the whole file has been read, because a later restore
+   * record may explain them.
    */
   let gaps: { readonly line: number; readonly eventId: string; readonly flaw: Flaw }[] = []
   let hasAcknowledgedGaps = false
@@ -185,7 +185,7 @@ interface Flaw {
   readonly kind: ExportFindingKind
   readonly code: VerifierMessageCode
   readonly values?: VerifierMessage['values']
-  /** The range of revisions that are missing before this line. It is set only for that kind of problem. */
+  /** The range of revisions that are missing before this line. It is set only if the problem is that revisions are missing. */
   readonly gap?: MissingEventRange | undefined
 }
 

@@ -15,7 +15,9 @@ export interface ExportRequest {
   readonly subjectEventIds?: ReadonlySet<string> | undefined
   /** The checkpoint that the export is based on. It is written to the last line, and all proofs refer to its root hash. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
-  /** The key that signs (seals) the export. Without a seal, changes to the filter cannot be detected. */
+  /**
+   * The key that signs (seals) the export. Without a seal, the verifier cannot detect that the filter in the export's header was altered.
+   */
   readonly signer?: NoteSigner | undefined
   /**
    * Describes the periods in which the vendor did not report changes to the room. `eventId` identifies the event that revealed a missed
@@ -149,8 +151,8 @@ export async function* readEventsForExport(
         throw new ErasedAfterCheckpointError()
       }
     }
-    // Detect an erasure in progress. An erasure is announced in this stream before it changes any event, but its erasure records are
-    // written only afterward.
+    // Detect an erasure in progress. An erasure appends an event to the `erasing` stream before it changes any event, but it writes its
+    // erasure records only afterward.
     for await (const { data } of withoutForeignEvents(store).readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpointError()

@@ -21,7 +21,7 @@ export const createErasureCandidateFilter = (account: string): ((event: Recorded
   const findAccount = createWordFinder(account)
   const containsAccount = (text: string): boolean => findAccount(text).length > 0
   const cursorContainsAccount = (value: string): boolean => renameInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
-  /** True if the account has no characters that need escaping. The vendor's JSON may still escape them unnecessarily. */
+  /** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
   const needsNoEscaping = /^[\w.~-]+$/.test(account)
 
   /** A quick filter that rules out most callbacks that do not contain the account. It is ten times faster than a full search. */

@@ -10,7 +10,7 @@ import { accessEventType } from '../../streams.js'
  * - `appearance`: the room name, cover URL, or notice.
  * - `free-text`: other text that can identify a person without containing the account.
  * - `text`: text that can mention an account but is never removed as a whole, such as a metadata key.
- * - `credential-filter`: a search for a credential ID. Someone may have entered an account instead.
+ * - `credential-filter`: a search term for a credential ID. A user may have entered an account ID there instead.
  * - `other`: a fixed value, a credential ID, an event ID, or a cursor.
  */
 export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'credential-filter' | 'other'

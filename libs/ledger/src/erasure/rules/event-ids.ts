@@ -39,8 +39,8 @@ export const assignNewIds = (events: readonly RecordedEvent[], redactedEvents: R
 }
 
 /**
- * Returns a random ID that sorts between two other IDs. If those IDs are close together, the result shares the shortest necessary prefix
- * with them.
+ * Returns a random ID that sorts between two other IDs. If those IDs are close together, the result copies just enough of their prefix to
+ * fall between them.
  */
 const createIdBetween = (after = '', before = 'g'): string => {
   const neighbor = after || before

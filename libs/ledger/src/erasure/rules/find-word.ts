@@ -115,8 +115,8 @@ export const createWordFinder = (word: string): ((text: string) => readonly Span
       findIn(layer).map(({ start, end }) => ({ start: offsets[start]!, end: offsets[end]! })),
     )
     const boundaries = new Set(layers.at(-1)!.offsets)
-    // Ignore a match inside an escape, such as `20` in `%20`. Outside a URL, accept a match that continues past an apparent escape, such as
-    // `10086` in `50%10086` or `bob` in `C:\bob`.
+    // Ignore a match inside an escape, such as `20` in `%20`. Outside a URL, text may only look like an escape, so accept a match that
+    // extends beyond it. Examples are `10086` in `50%10086` and `bob` in `C:\bob`.
     const isWord = ({ start, end }: Span): boolean => {
       if (!boundaries.has(end)) {
         return false

@@ -4,7 +4,7 @@ import type { RecordedEvent } from '#store'
 
 export interface RoomOwnership {
   readonly hasOwnedRoom: boolean
-  /** The IDs of the events from each life of the room (creation to destruction) in which the account was the only owner. */
+  /** The IDs of the events from every broadcast (one life of the room) in which the account was the only owner. */
   readonly soleOwnerEventIds: ReadonlySet<string>
 }
 

@@ -5,7 +5,10 @@ import { createWordFinder, type Span } from './find-word.js'
 /** The number of characters that an excerpt shows on each side of a match. */
 const excerptRadius = 30
 
-/** Matches a URL's scheme, or its user, host, and port. A colon is a delimiter there, so `erased:7` must be written as `erased-7`. */
+/**
+ * Matches the parts of a URL in which a colon is a delimiter: the scheme, user, host, and port. In these parts, the alias `erased:7` must
+ * be written as `erased-7`.
+ */
 const urlOriginPattern = /(?<![A-Za-z\d+.-])[A-Za-z][A-Za-z\d+.-]*(?=:\/\/)|(?<=^\/\/|:\/\/)[^\s/?#"'<>]+/g
 
 export interface ReplacementResult {

@@ -4,7 +4,7 @@ import type { JsonObject, RecordedEvent } from '#store'
 import type { PreActionCallbackResponse } from '../../callbacks/raw-callback.js'
 import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
 
-/** Matches the names of query parameters and headers that only the vendor or a proxy sets, so they contain no user input. */
+/** Matches the names of the query parameters and headers that are set only by the vendor or a proxy. Their values contain no user input. */
 const fixedRequestFields =
   /^(SdkAppid|CallbackCommand|contenttype|ClientIP|OptPlatform|RequestTime|Sign|host|content-.*|accept.*|user-agent|x-forwarded-.*|x-real-ip)$/i
 

@@ -16,8 +16,8 @@ export interface IndexedOperation {
 }
 
 /**
- * A `RoomCreated` event whose timestamp has no milliseconds can take effect up to this much later. For example, a creation at 10:00:00 may
- * follow a destruction at 10:00:00.700.
+ * The maximum time by which a `RoomCreated` event can take effect after its timestamp, if that timestamp has no milliseconds. For example,
+ * a creation dated 10:00:00 may follow a destruction at 10:00:00.700.
  */
 const maxCreateDelayMs = 1_000
 

@@ -20,8 +20,9 @@ export class SegmentBuilder {
   #snapshot: SegmentSnapshot
   #events: readonly RoomEvent[] = []
   /**
-   * The number of pending events at which to try the next split. A long sequence of facts may have no safe place to split, so the threshold
-   * doubles to keep the total work linear. For example, if 200 events remain after one attempt, the next attempt is at 400.
+   * The builder next tries to split off a segment when this many events are pending. A long sequence of facts may have no safe split point,
+   * so the threshold doubles to keep the total work linear. For example, if 200 events remain after one attempt, the next attempt is at
+   * 400.
    */
   #nextSplitAt = 0
 
@@ -70,7 +71,10 @@ export interface SegmentSource {
   readonly roomId: string
   readonly segments: readonly TimelineSegment[]
   readonly reader: SegmentReader
-  /** The minimum number of facts in a segment. A segment then ends as soon as later facts cannot change the meaning of its facts. */
+  /**
+   * The minimum number of facts in a segment. After that, the segment ends at the first point where later facts can no longer change how
+   * its facts are interpreted.
+   */
   readonly minFacts: number
 }
 

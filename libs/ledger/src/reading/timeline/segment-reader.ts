@@ -20,7 +20,7 @@ const eventsPerRead = 100
 /** The maximum number of unneeded events to read between two needed events. Beyond this, a separate read is cheaper. */
 const maxSkippedEvents = 50
 
-/** The maximum numbers of events and ownership periods to cache. Each takes up to a kilobyte. */
+/** The cache limits for events and for ownership periods. Each cached item takes up to a kilobyte. */
 const maxCachedEvents = 3_000
 const maxCachedOwnerships = 8_000
 

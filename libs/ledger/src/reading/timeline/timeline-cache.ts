@@ -122,7 +122,7 @@ async function* indexOperations(
   }
 }
 
-/** The number of segments from which the size of a timeline is estimated. */
+/** The number of segments to sample when estimating the size of a timeline. */
 const sampleSize = 4
 
 /**

@@ -41,8 +41,8 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
 
   /**
    * Connects the client to the cluster's leader, which is the only node that manages projections. A follower node never responds to a
-   * management call, even one that requires the leader. It does redirect a read that requires the leader, so this function sends such a
-   * read.
+   * management call, even one that requires the leader. However, it does redirect reads that require the leader, so this function sends one
+   * to trigger the redirect.
    *
    * @throws NotLeaderError if this call reached a follower node. The next call will reach the leader.
    */

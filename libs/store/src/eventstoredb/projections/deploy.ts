@@ -31,8 +31,8 @@ export const findNextDeploymentStep = async (
     return 'create'
   }
   const step = planDeploymentStep(await admin.records(name), target)
-  // A conflict for a projection without a stored definition means that the server crashed after it reserved the name. Send the source again
-  // as an update.
+  // If creating the projection conflicted although it has no stored definition, the server crashed after reserving the name. Send the
+  // source again as an update.
   if (step === 'create' && lastRejection === 'Conflict') {
     return 'update'
   }

@@ -101,9 +101,9 @@ export const createEsdbProjections = (
   }
 
   /**
-   * Resumes a projection, and resets it first if it cannot recover. On resuming, the server compares the events emitted since the last
-   * checkpoint with the output streams. If an output stream was deleted, this comparison fails on every attempt until the projection is
-   * reset.
+   * Resumes a projection, resetting it first if it cannot recover otherwise. When a projection resumes, the server compares the events
+   * emitted since the last checkpoint with the output streams. If an output stream was deleted, this comparison fails on every attempt
+   * until the projection is reset.
    */
   const resume = async (name: string): Promise<void> => {
     const { stateReason } = await fetchProjectionState(statusAdmin, name)

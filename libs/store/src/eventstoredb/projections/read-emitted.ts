@@ -4,8 +4,8 @@ import type { EsdbReader } from '../read.js'
 
 /**
  * Reads a projection's output stream, and skips the entries that were emitted before the projection's last reset. The server tags each
- * entry with an epoch, which changes on every reset. The server hides old entries only when the projection writes to the same stream again,
- * and that may never happen.
+ * entry with an epoch, which changes on every reset. The server itself hides old entries only when the projection next writes to the same
+ * stream, which may never happen.
  *
  * If a rebuild starts during the read, the read stops early, so that it never mixes entries from two epochs.
  *

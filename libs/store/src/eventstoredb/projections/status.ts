@@ -37,7 +37,7 @@ const pollIntervalMs = 50
 const maxPolls = 20
 
 interface ProjectionState extends Pick<ProjectionStatus, 'status' | 'stateReason' | 'eventsProcessed'> {
-  /** The revision of the last event that the projection handled, counted in the category stream. It is -1 if there is no such event. */
+  /** The revision, in the category stream, of the last event that the projection handled. It is -1 if there is none. */
   readonly lastHandledEntry: number
 }
 

@@ -173,7 +173,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
       return true
     })
 
-  /** Returns false if the stream's events were moved to another stream. The old stream name may then contain an erased account ID. */
+  /** Returns false if the stream's events were moved to another stream, in which case its name may contain an erased account ID. */
   const hasOwnName = (stream: string): boolean => overlay.getSegments(stream).at(-1)!.first === 0
 
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
