@@ -83,7 +83,7 @@ describe('the certificate script', () => {
     expect(await readdir(join(folder, 'nodes/node1'))).toEqual(['node.crt', 'node.key'])
   })
 
-  it('trusts both CAs after a rotation until the old one is removed', async () => {
+  it('trusts both CAs after a rotation, until the old CA is removed', async () => {
     await run()
     await run('new-authority')
     expect(await trusted()).toEqual({ files: ['current.crt', 'previous.crt'], all: 'authority 4\nauthority 1' })
@@ -102,7 +102,7 @@ describe('the certificate script', () => {
     expect(await nodes()).toEqual([expect.stringContaining('authority 1'), expect.stringContaining('authority 1')])
   })
 
-  it('keeps the old CA when the certificate tool exits with 0 without creating a new one', async () => {
+  it('keeps the old CA if the certificate tool exits successfully but does not create a new CA', async () => {
     await run()
     await writeFile(join(folder, 'bin/es-gencert-cli'), '#!/bin/sh\nexit 0\n')
     await expect(run('new-authority')).rejects.toMatchObject({ code: 1 })

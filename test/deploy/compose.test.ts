@@ -35,7 +35,7 @@ describe.each([
   })
 
   it.each(lasting)(
-    'restarts %s automatically and gives it a health check that its dependents wait for',
+    'restarts %s automatically, and defines a health check that dependent services wait for',
     (name, { healthcheck, restart }) => {
       expect(restart).toBe('unless-stopped')
       expect(healthcheck?.[0]).toBe('CMD')
@@ -80,7 +80,7 @@ describe.each([
     expect(mounts.filter((mount) => !isThere(mount))).toEqual([])
   })
 
-  it('publishes each port once and gives each volume at most one writer', () => {
+  it('publishes each port only once, and lets at most one container write to each volume', () => {
     const published = each.flatMap(([, { ports }]) => ports.map((port) => port.split(':')[1]))
     expect(published).toEqual([...new Set(published)])
     const written = each.flatMap(([, { mounts }]) => mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source))

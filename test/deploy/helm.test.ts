@@ -106,7 +106,7 @@ needing(['helm', 'openssl'], 'the Helm chart', () => {
   })
 
   describe.each(['sqlite', 'eventstoredb'])('a Helm release that uses %s', (store) => {
-    it("starts every replica with the guide's values and secret files, passes the probes, and records a room", async () => {
+    it("uses the guide's values and secret files to start every replica, passes the probes, and records a room", async () => {
       const directory = await mkdtemp(join(tmpdir(), 'room-ledger-chart-'))
       onTestFinished(() => rm(directory, { recursive: true, force: true }))
       const sandbox = createSandbox({ sdkAppId: 1600012345, secretKey, adminAccounts: ['room-ledger'] })

@@ -64,7 +64,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
     await stopAndExpectClosedPorts()
   })
 
-  it('restarts the service on the same ports after a change in watch mode, and opens a debugger only for the service', async () => {
+  it('restarts the service on the same ports when a file changes in watch mode, and opens a debug port only for the service', async () => {
     // The address follows the script's final --debug flag. Port 0 avoids a conflict with a developer's own debugger.
     program = startForeign('npm', ['run', 'start:debug', '--', '127.0.0.1:0'], { cwd: clone, env })
     await waitForStart(1)

@@ -64,7 +64,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
     expect(authority === null ? undefined : mountOf(authority)?.source).toBe(tls ? 'trusted' : undefined)
   })
 
-  it("uses the same credentials as its sandbox, and both containers are configured with each other's URL", () => {
+  it("uses the same credentials as its sandbox, and each of the two containers has the other's URL", () => {
     const vendor = services[new URL(settings.live.baseUrl).hostname]!
     const read = readSandboxSettings(vendor.environment)
     expect(read).toMatchObject({

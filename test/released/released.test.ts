@@ -112,7 +112,7 @@ describe.each(releases)('the public interface of release $release', ({ read, off
     expect(uncorrected(findApiBreaks(read('openapi.json'), withoutErasedText(apiToday)))).toEqual([])
   })
 
-  it('has event schemas that the current schemas are backward compatible with', () => {
+  it('has event schemas that remain compatible with the current schemas', () => {
     expect(eventBreaks(offered.schemas, withoutErasedText(schemasToday))).toEqual([])
   })
 
@@ -161,7 +161,7 @@ describe('the backward compatibility check', () => {
   })
 })
 
-it('an export from release 965de60 passes the verifier at the path that the release documented', () => {
+it('an export from release 965de60 passes verification with the verifier at the path documented in that release', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
   const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
   expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
@@ -257,7 +257,7 @@ describe.each(releases)('the service, on a data directory from release $release'
     expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
   })
 
-  it('lists the possible owners for a time when an unreported owner change may have happened', async () => {
+  it('lists the possible owners at a time when an unreported owner change may have happened', async () => {
     const { items } = (await ask({ method: 'GET', path: '/v1/rooms/show/owners' })).answer as {
       items: { to: string; sinceWithin?: { after: string } }[]
     }

@@ -106,7 +106,7 @@ describe('room-ledger adopt while the service is stopped', () => {
     [['missing.txt'], 'missing.txt cannot be read (ENOENT)'],
     [['--public', '--service', 'http://127.0.0.1:9'], 'must be used together'],
     [['--public', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
-  ])('explains what is wrong with the arguments %j', async (args, message) => {
+  ])('explains the error when it is given the invalid arguments %j', async (args, message) => {
     const { code, stdout, stderr } = await run(...args)
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining(message)])
   })

@@ -18,7 +18,7 @@ import { startService } from '../../../test/support/sandbox.js'
 import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
 import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
 
-describe('backup and restore', () => {
+describe('the CLI, when backing up or restoring a ledger', () => {
   let directory: string
   const pathTo = (...names: string[]): string => join(directory, ...names)
   const getSettings = () => ({
@@ -46,7 +46,7 @@ describe('backup and restore', () => {
   })
   afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-  it('writes only the ledger and its key, to a private directory that Git ignores', () => {
+  it('backs up only the ledger and its key, and writes them to a private directory that Git ignores', () => {
     const modes = ['.', ...readdirSync(pathTo('backup'))].map((name) => [name, statSync(pathTo('backup', name)).mode & 0o777])
 
     expect(Object.fromEntries(modes)).toEqual({ '.': 0o700, '.gitignore': 0o600, 'audit-key.pem': 0o600, 'room-ledger.db': 0o600 })
@@ -94,7 +94,7 @@ describe('backup and restore', () => {
     await (await start()).stop()
   })
 
-  it('deletes the copy that an interrupted restore left next to the ledger, because erasures do not reach it', async () => {
+  it('deletes the leftover copy from an interrupted restore at startup, because erasures would not apply to that copy', async () => {
     copyFileSync(pathTo('backup', 'room-ledger.db'), pathTo('data', 'room-ledger.db-restoring'))
 
     await (await start()).stop()
@@ -102,7 +102,7 @@ describe('backup and restore', () => {
     expect(existsSync(pathTo('data', 'room-ledger.db-restoring'))).toBe(false)
   })
 
-  it('compares the erasures before the step that can fail after the existing ledger has moved', async () => {
+  it('reports the result of the erasure comparison even if a later step of the restore fails', async () => {
     rmSync(pathTo('data', 'audit-key.pem'))
     mkdirSync(pathTo('keys', 'audit-key.pem.rotation'), { recursive: true })
 
@@ -111,7 +111,7 @@ describe('backup and restore', () => {
     expect(result).toMatchObject({ code: 1, stdout: expect.stringContaining('every erasure') })
   })
 
-  it('moves the existing data to a directory outside DATA_DIR that can be used as a backup', async () => {
+  it('moves the existing data out of DATA_DIR, into a directory that can be restored as a backup', async () => {
     const before = readFiles('data')
     writeFileSync(pathTo('data', 'notes.txt'), '')
 

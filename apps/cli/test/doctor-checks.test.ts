@@ -40,7 +40,7 @@ const settings = (overrides: Record<string, string> = {}) =>
     ...overrides,
   })
 
-describe('doctor: vendor check', () => {
+describe("the doctor's vendor check", () => {
   let sandbox: Sandbox
   beforeAll(async () => {
     sandbox = createSandbox({ sdkAppId: 1400000000, secretKey, adminAccounts: ['administrator'], hangMs: 500 })
@@ -100,7 +100,7 @@ describe('doctor: vendor check', () => {
   })
 })
 
-describe('doctor: clock check', () => {
+describe("the doctor's clock check", () => {
   const startServerWithDate = async (date: string) => {
     const server = createServer((_, response) => response.setHeader('Date', date).end()).listen(0, '127.0.0.1')
     await once(server, 'listening')
@@ -129,7 +129,7 @@ describe('doctor: clock check', () => {
   })
 })
 
-describe('doctor: file checks', () => {
+describe("the doctor's file check", () => {
   it('reports a missing file as an error unless the service creates it on startup', () => {
     expect(checkDataDir(settings({ DATA_DIR: join(directory, 'not', 'yet') })).verdict).toBe('ok')
     expect(checkAuditKey(settings()).verdict).toBe('ok')
@@ -169,7 +169,7 @@ describe('doctor: file checks', () => {
   })
 })
 
-describe('doctor: SQLite store check', () => {
+describe("the doctor's SQLite store check", () => {
   const path = () => join(directory, 'ledger.db')
 
   it('passes if the database is valid or does not exist yet, and does not leave it locked', async () => {
@@ -209,7 +209,7 @@ describe('doctor: SQLite store check', () => {
   })
 })
 
-describe('doctor: EventStoreDB check', () => {
+describe("the doctor's EventStoreDB check", () => {
   let double: Double
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())

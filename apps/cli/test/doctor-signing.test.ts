@@ -32,7 +32,7 @@ const adoptNewKey = async (): Promise<{ file: string; key: KeyObject }> => {
 const signCheckpoint = (key: KeyObject, size: number): string =>
   signNote(formatCheckpoint({ origin, size, root: emptyRoot }), { name: origin, privateKey: key })
 
-describe('doctor: signing check', () => {
+describe("the doctor's signing check", () => {
   it('returns no findings when the ledger has no signing key yet', async () => {
     expect(await check(join(directory, 'none.pem'))).toEqual([])
   })

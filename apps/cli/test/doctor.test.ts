@@ -63,7 +63,7 @@ describe('room-ledger doctor', () => {
     expect(readdirSync(directory)).toEqual([])
   })
 
-  it('explains why the test callback is not sent when in sandbox mode or when the URL is invalid', async () => {
+  it('explains that no test callback is sent in sandbox mode or with an invalid URL', async () => {
     expect((await run({}, '--callback')).lines.at(-1)).toMatch(/^skip {2}test .*requires a real vendor/)
     expect(await run({}, '--callback', 'nonsense')).toMatchObject({
       code: 1,

@@ -30,7 +30,7 @@ it('accepts the vendor settings from the production guide', async () => {
   expect((await loadDocumentedSettings(['go-to-production', 'LIVE_BASE_URL='])).problems).toEqual([])
 })
 
-it('checks that the production guide sets the ledger origin and the vendor app ID, which cannot be changed later', async () => {
+it("finds the ledger origin and the vendor app ID in the production guide's settings, because neither can be changed later", async () => {
   const { settings } = await loadDocumentedSettings(['go-to-production', 'LIVE_BASE_URL='])
   expect([settings.ledgerOrigin, String(settings.live.sdkAppId)]).toEqual(['ledger.example.org/rooms', '1400000000'])
 })

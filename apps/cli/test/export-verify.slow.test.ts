@@ -10,7 +10,7 @@ import { runProgram, serve, urlOf, type Program } from '../../../test/support/pr
 import { adminAccount, sdkAppId, secretKey, settingsFor, token, writeKey } from '../../../test/support/settings-for.js'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 
-describe('export and verify', () => {
+describe('the CLI, when exporting or verifying a ledger', () => {
   let directory: string
   let sandbox: Sandbox
   let service: Program
@@ -155,7 +155,7 @@ describe('export and verify', () => {
     expect(existsSync(pathTo('other.ndjson'))).toBe(false)
   })
 
-  it('rejects an export with no closing signature, or accepts it with a warning if --allow-unsealed is set', async () => {
+  it('rejects an export that has no closing signature, but accepts it with a warning if --allow-unsealed is set', async () => {
     const [head, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)
     writeFileSync(pathTo('bare.ndjson'), `${head!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)

@@ -30,7 +30,7 @@ describe('parseStoreOption', () => {
   )
 })
 
-describe('stores that cannot be opened', () => {
+describe('the migrate command, when opening the stores', () => {
   let directory: string
   beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))))
   afterEach(() => rmSync(directory, { recursive: true, force: true }))
@@ -58,14 +58,14 @@ describe('stores that cannot be opened', () => {
     await expect(openAsSource('other.db')).rejects.toThrow(/not a Room Ledger store/)
   })
 
-  it('tells the user to stop a service that has the source open', async () => {
+  it('tells the user to stop the service if the source store is in use', async () => {
     const service = await openSqliteEventStore(file('busy.db'))
     await expect(openAsSource('busy.db')).rejects.toThrow(/--from .*in use by another process.*Stop the service first/)
     await service.close()
     await openAsSource('busy.db')
   })
 
-  it('rejects two paths to the same store, even if it does not exist yet', async () => {
+  it('rejects a source and destination that point to the same store, even if the store does not exist yet', async () => {
     await createStore('store.db')
     symlinkSync(file('store.db'), file('symbolic.db'))
     linkSync(file('store.db'), file('hard.db'))

@@ -43,7 +43,7 @@ const killedAt = (store: EventStore, appends: number, written: boolean): EventSt
 
 const kills = fc.array(fc.record({ appends: fc.nat(12), written: fc.boolean() }), { maxLength: 4 })
 
-it('copies any log exactly, despite repeated crashes and unrelated streams in the target', async () => {
+it('copies any log exactly, even if the migration crashes repeatedly and the target contains unrelated streams', async () => {
   await fc.assert(
     fc.asyncProperty(logs, kills, async (log, kills) => {
       const [source, target] = [createMemoryStore(), createMemoryStore()]

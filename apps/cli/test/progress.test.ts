@@ -15,7 +15,7 @@ const output = (isTTY: boolean) => {
   return { stream: Object.assign(stream, terminal) as unknown as NodeJS.WriteStream, text: () => text }
 }
 
-describe('progress', () => {
+describe('the progress indicator', () => {
   it('shows a bar that reaches 100% on a terminal', async () => {
     const { stream, text } = output(true)
     await createProgressReporter(stream)('Copying', 2_000, async (advance) => {

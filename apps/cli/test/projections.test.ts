@@ -35,7 +35,7 @@ const write = async (store: EventStore) => {
 }
 const names = ['room-history', 'owner-trail']
 
-describe('room-ledger projections without a store', () => {
+describe('room-ledger projections, when no store is available', () => {
   it('lists the projection names', async () => {
     expect(await run({}, 'list')).toEqual({ code: 0, stdout: 'room-history\nowner-trail\n', stderr: '' })
   })

@@ -74,7 +74,7 @@ describe('reading a file line by line', () => {
   })
 })
 
-it('reports the end offset of each object in an array, which is used for import progress', async () => {
+it('reports the end offset of each object in an array, so that an import can track its progress', async () => {
   writeFileSync(file, '[{"a":"é"},\n {"b":2}]')
   const records = await Array.fromAsync(await readRecords(file, { bytes: 0, lines: 0 }))
   expect(records.map(({ text, end: lineEnding }) => [text, lineEnding])).toEqual([

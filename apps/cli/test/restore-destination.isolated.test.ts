@@ -24,14 +24,14 @@ const createDirectories = (backupPath: string) => {
   return paths
 }
 
-describe('the destination of the replaced data, if DATA_DIR is a volume', () => {
-  it('is next to the backup', () => {
+describe('choosing a directory for the data that a restore replaces, when DATA_DIR is a volume', () => {
+  it('selects a directory next to the backup', () => {
     const { dataDir, backup } = createDirectories('backups-volume/monday')
 
     expect(dirname(chooseReplacedDataDirectory(dataDir, backup, undefined))).toBe(dirname(backup))
   })
 
-  it("is never the container's own file system, if the backup is a volume too", () => {
+  it("requires --move-to if the backup is also a volume, so that the data is not moved to the container's file system", () => {
     const { dataDir, backup } = createDirectories('backup-volume')
 
     expect(() => chooseReplacedDataDirectory(dataDir, backup, undefined)).toThrow('--move-to')

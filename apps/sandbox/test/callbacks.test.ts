@@ -8,7 +8,7 @@ import { startSandbox, type VendorClient } from './support/vendor.js'
 
 const ok = () => 200
 
-describe('callbacks', () => {
+describe('the sandbox, when sending callbacks', () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   let receiver: TestReceiver

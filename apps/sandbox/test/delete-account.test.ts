@@ -21,13 +21,13 @@ describe('deleting an account', () => {
 
   const listRoomIds = async () => (await vendor.rooms()).map(({ roomId }) => String(roomId)).toSorted()
 
-  it("drops the account's destroyed rooms and keeps those of other people", async () => {
+  it("removes the account's destroyed rooms and keeps other people's rooms", async () => {
     await vendor.control('DELETE', 'accounts/1')
 
     expect(await listRoomIds()).toEqual(['mention', 'other'])
   })
 
-  it('also drops the destroyed rooms that mention the account as a whole word, if asked to', async () => {
+  it('also removes destroyed rooms that mention the account as a whole word if mentions=replace is set', async () => {
     await vendor.control('DELETE', 'accounts/1?mentions=replace')
 
     expect(await listRoomIds()).toEqual(['other'])

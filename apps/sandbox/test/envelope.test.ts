@@ -4,7 +4,7 @@ import { startSandbox, createUserSig, type VendorClient } from './support/vendor
 
 const signedAs = (identifier: string) => ({ query: { identifier, usersig: createUserSig({ identifier }) } })
 
-describe('REST authentication and request format', () => {
+describe("the sandbox's REST API", () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   beforeAll(async () => void ({ sandbox, vendor } = await startSandbox({ adminAccounts: ['administrator', 'ledger'] })))
@@ -80,7 +80,7 @@ describe('REST authentication and request format', () => {
   })
 })
 
-describe('the rate limits', () => {
+describe("the sandbox's rate limiter", () => {
   it('limits get_room_list to 10 calls per second and every other API to 200 calls per second', async () => {
     let at = 1_700_000_000_000
     const { sandbox, vendor } = await startSandbox({ now: () => at })

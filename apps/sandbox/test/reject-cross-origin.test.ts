@@ -48,7 +48,7 @@ describe.each(calls)('cross-origin protection for %s %s', (method, path, body) =
 })
 
 it.each(['localhost:3001', '127.0.0.1', '[::1]:3001', 'sandbox:3001', '192.168.1.7:3001', 'a.localhost'])(
-  'accepts a sandbox request whose Host is %s, with or without a matching Origin header',
+  'accepts a request whose Host header is %s, with or without a matching Origin header',
   async (Host) => {
     expect(await send('GET', '/_sandbox/rooms', { Host })).toBe(200)
     expect(await send('GET', '/_sandbox/rooms', { Host, Origin: `http://${Host}` })).toBe(200)

@@ -183,7 +183,7 @@ describe('the room commands', () => {
   })
 })
 
-describe('metadata and admins', () => {
+describe('the API for room metadata and admins', () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   beforeAll(async () => {

@@ -3,7 +3,7 @@ import type { Sandbox } from '../src/index.js'
 import { startReceiver, type TestReceiver } from './support/receiver.js'
 import { startSandbox, type VendorClient } from './support/vendor.js'
 
-describe('simulated seats', () => {
+describe('the seat simulation', () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   let receiver: TestReceiver

@@ -19,7 +19,7 @@ import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries
 import { readConsistencyStub } from './always-consistent.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
-describe('point-in-time queries on 1,000 random ledgers', () => {
+describe('a point-in-time query on 1,000 random ledgers', () => {
   const seed = Date.now() % 2 ** 31
   const all = generateRandomLedgers(1000, seed)
   let tempDir: string

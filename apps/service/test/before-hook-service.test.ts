@@ -24,7 +24,7 @@ const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => R
   return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
 }
 
-describe('permission callbacks (before-hooks) during a store outage', () => {
+describe('the handler for approval callbacks (before-hooks), during a store outage', () => {
   it('responds while the write is still pending, and finishes the write before shutting down', async () => {
     const storeResumed = Promise.withResolvers<void>()
     const { service, readEvents } = setUp((append) => storeResumed.promise.then(append))

@@ -9,7 +9,7 @@ import { createConsolePlugin, createConsoleNotFoundHook } from '../src/console/c
 const page = '<!doctype html><title>Room Ledger</title>'
 const script = 'console.log("rooms")'
 
-describe("the console's pages and assets", () => {
+describe("the console's web server", () => {
   let directory: string
   let fastify: FastifyInstance
   const start = async (): Promise<void> => {
@@ -110,7 +110,7 @@ describe("the console's pages and assets", () => {
     })
   })
 
-  it('shows build instructions if index.html is missing, but keeps serving an already cached 404 page', async () => {
+  it('shows build instructions if index.html is missing, but keeps serving the 404 page that it has already cached', async () => {
     expect((await get('/romos', browser)).body).toBe(page)
     rmSync(join(directory, 'index.html'))
     expect((await get('/romos', browser)).body).toBe(page)

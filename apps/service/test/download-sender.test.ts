@@ -99,7 +99,7 @@ describe('DownloadSender', () => {
   it.each([
     [{ maxTotal: 1 }, 503],
     [{ maxPerCredential: 1 }, 429],
-  ])('with the concurrency limit %o, rejects a second download with status %i', async (limits, status) => {
+  ])('enforces the concurrency limit %o by rejecting a second download with status %i', async (limits, status) => {
     const { url, port, inFlight } = await serve(1_000_000, limits)
     const socket = connectStalledClient(port)
     await eventually(inFlight, (count) => count === 1)

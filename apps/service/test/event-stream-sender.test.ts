@@ -107,7 +107,7 @@ describe('EventStreamSender', () => {
   it.each([
     [{ maxTotal: 1 }, 503],
     [{ maxPerCredential: 1 }, 429],
-  ])('with the concurrency limit %o, rejects a second stream with status %i', async (limits, status) => {
+  ])('enforces the concurrency limit %o by rejecting a second stream with status %i', async (limits, status) => {
     const { url } = await serve({ ...limits, maxChunks: 1 })
     const client = await openSse(url)
     expect((await fetch(url)).status).toBe(status)

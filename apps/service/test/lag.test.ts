@@ -10,7 +10,7 @@ describe('calculateLag', () => {
     // The last events in the log may be irrelevant to this reader.
     [{ position: 3n, head: 7n, caughtUp: true }, 0],
     [{ position: 9n, head: 7n, caughtUp: false }, 0],
-  ])('given the progress %o, returns a lag of %i', (state, lag) => expect(calculateLag(state)).toBe(lag))
+  ])('converts the progress %o to a lag of %i', (state, lag) => expect(calculateLag(state)).toBe(lag))
 })
 
 describe('the indexLag field of list responses', () => {

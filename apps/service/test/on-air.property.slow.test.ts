@@ -22,7 +22,7 @@ const getLatestStart = ({ since, sinceWithin }: ReferencePeriod): string => sinc
 const sortPeriods = (periods: readonly ReferencePeriod[]): ReferencePeriod[] =>
   periods.toSorted((a, b) => getLatestStart(a).localeCompare(getLatestStart(b)) || a.seat - b.seat)
 
-describe('time on air in simulated rooms with late, duplicate, and lost callbacks', () => {
+describe('the time-on-air calculation, given late, duplicate, and lost callbacks', () => {
   let index: Awaited<ReturnType<typeof indexBroadcasts>>
   let periodsByRoom: Map<string, typeof index.onAirPeriods>
   beforeAll(async () => {
@@ -66,7 +66,7 @@ describe('time on air in simulated rooms with late, duplicate, and lost callback
     expect(overcountedRooms.map(({ roomId }) => roomId)).toEqual([])
   })
 
-  it('covers each scenario in at least 1% of the simulated rooms', () => {
+  it('is tested with each scenario in at least 1% of the simulated rooms', () => {
     const situations = rooms.flatMap(({ roomId, cases, lives, truth, undetectedLosses, unnoticedOutages }) => {
       const periodKinds = (periodsByRoom.get(roomId) ?? []).flatMap(({ account, sinceWithin, untilWithin, endedBy }) => [
         account === 'anna' ? 'host' : 'co-host',

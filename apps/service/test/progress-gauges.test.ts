@@ -45,7 +45,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
   return { samples: (text.match(/^room_ledger_(directory|projection)_.*$/gm) ?? []).toSorted(), ms, statusCalls }
 }
 
-describe('read model metrics', () => {
+describe('the collector of read model metrics', () => {
   it('reports gauges for lagging, faulted, and stopped projections, and fetches their status only once', async () => {
     const states = [state('a', { position: 4n, caughtUp: false }), state('b', { status: 'Faulted' }), state('c', { status: 'Stopped' })]
     const { samples, statusCalls } = await scrape(

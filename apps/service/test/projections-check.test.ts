@@ -33,7 +33,7 @@ describe('ProjectionsHealthCheck', () => {
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
   })
 
-  it('times out and reports healthy with an unknown state if the event store never responds', async () => {
+  it('times out if the event store never responds, and then passes with the state reported as unknown', async () => {
     const result = createCheck(() => new Promise(() => undefined)).check()
     await vi.advanceTimersByTimeAsync(2_000)
     expect(await result).toMatchObject({ ok: true, detail: { state: 'unknown' } })

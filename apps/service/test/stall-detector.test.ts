@@ -41,7 +41,7 @@ describe('StallDetector', () => {
     ).toBeUndefined()
   })
 
-  it('does not report a stall as soon as an event arrives after a long idle period', async () => {
+  it('does not immediately report a stall when an event arrives after a long idle period', async () => {
     expect(
       await findStall(
         (second) => (second < 100 ? 5 : 9),
@@ -53,7 +53,7 @@ describe('StallDetector', () => {
   it.each([
     [2, false],
     [3, true],
-  ])('reports a stall only from the third consecutive failure (failures: %i, stalled: %s)', async (failures, isStalled) => {
+  ])('reports a stall only after at least three consecutive failures (failures: %i, stalled: %s)', async (failures, isStalled) => {
     expect(await new StallDetector().isStalled({ position: 5n, failures }, async () => 5n)).toBe(isStalled)
   })
 })

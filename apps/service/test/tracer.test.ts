@@ -27,7 +27,7 @@ describe('the tracer, when the collector is failing', () => {
     }
   }
 
-  it('logs one warning for several failed batches, and one line when the collector recovers', async () => {
+  it('logs a single warning when several batches fail, and logs once more when the collector recovers', async () => {
     collector.answerWith(400)
     send(3 * batchSize)
     await eventually(() => collector.batches() === 3)

@@ -8,7 +8,7 @@ import { loadAndVerifySettings } from '../src/startup/verify-settings.js'
 /** On Linux, even the superuser cannot write to the first file or read the second. */
 const [unwritable, unreadable] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']
 
-describe.runIf(process.platform === 'linux')('file permission checks at startup', () => {
+describe.runIf(process.platform === 'linux')('the file permission check at startup', () => {
   let directory: string
   beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'room-ledger-closed-'))))
   afterEach(() => rm(directory, { recursive: true }))
@@ -22,20 +22,17 @@ describe.runIf(process.platform === 'linux')('file permission checks at startup'
     ['EVENT_STORE_URL', 'room-ledger.db-lock', unwritable],
     ['AUDIT_SIGNING_KEY_FILE', 'key.pem', unreadable],
     ['API_KEYS_FILE', 'keys.json', unreadable],
-  ])(
-    'reports an error for the setting %s, with a suggested fix, if the file %s is inaccessible',
-    async (variable, name, inaccessibleFile) => {
-      const { file } = await writeKey(directory)
-      if (name === 'keys.json') {
-        await rm(file)
-      }
-      await mkdir(dirname(join(directory, name)), { recursive: true })
-      await symlink(inaccessibleFile, join(directory, name))
-      const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
-      const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
-      await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
-    },
-  )
+  ])('reports an error for the setting %s and suggests a fix if the file %s is inaccessible', async (variable, name, inaccessibleFile) => {
+    const { file } = await writeKey(directory)
+    if (name === 'keys.json') {
+      await rm(file)
+    }
+    await mkdir(dirname(join(directory, name)), { recursive: true })
+    await symlink(inaccessibleFile, join(directory, name))
+    const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
+    const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
+    await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
+  })
 
   it('reports no problem if all files are accessible', async () => {
     await writeKey(directory)

@@ -30,7 +30,7 @@ it('batches items that arrive while a batch with the same key is running, and gi
   ])
 })
 
-it('rejects every call of a failed batch and runs the next batch', async () => {
+it('rejects every call in a failed batch, and still runs the next batch', async () => {
   const { submit, outcomes } = createManualBatcher()
   const first = submit('a', '1')
   const both = Promise.allSettled([submit('a', '2'), submit('a', '3')])

@@ -41,7 +41,7 @@ it('runs the task immediately if runOnStart is set', () => {
   expect(startTask({ runOnStart: true }).startTimes).toEqual([0])
 })
 
-it('waits a full interval after a slow run instead of overlapping or catching up', async () => {
+it('waits a full interval after a slow run, and does not overlap runs or make up for missed ones', async () => {
   const { startTimes } = startTask({ run: () => sleep(350) })
   await vi.advanceTimersByTimeAsync(1_000)
   expect(startTimes).toEqual([100, 550, 1_000])

@@ -38,7 +38,7 @@ describe('the examples in audit-format.md', () => {
     expect(page).toContain(`\`${createHash('sha256').update(Buffer.of(0)).update(leaf).digest('hex')}\``)
   })
 
-  it('show that an erased event keeps its Merkle leaf, and give its correct content hash', () => {
+  it('show that an erased event keeps its Merkle leaf, and list the correct content hash for that event', () => {
     const content = examples('erased')[0]!.trim()
     const event = JSON.parse(content) as RecordedEvent
     expect(toMerkleLeaf(event)).toMatchObject({

@@ -118,11 +118,11 @@ describe('canonical JSON', () => {
     expect(toCanonicalJson({ '\udead': '\ud800' })).toBe(String.raw`{"\udead":"\ud800"}`)
   })
 
-  it('serializes a number that overflows a double as null, matching the event store', () => {
+  it('serializes a number that is too large for a double as null, as the event store does', () => {
     expect(toCanonicalJson(parse('[1e999]'))).toBe('[null]')
   })
 
-  it('matches the reference implementation in both the recursive and iterative versions', () => {
+  it('matches the reference implementation, whether it is generated recursively or iteratively', () => {
     fc.assert(
       fc.property(json, (value) => {
         expect(toCanonicalJson(value)).toBe(referenceCanonicalJson(value))

@@ -96,7 +96,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
-  it('needs the sink for the first checkpoint only, and uploads missed checkpoints after an outage', async () => {
+  it('requires the sink to be available only for the first checkpoint, and uploads missed checkpoints after an outage', async () => {
     const { store, key } = await setUp()
     let away = true
     const storedNotes = new Map<number | 'latest', string>()
@@ -144,7 +144,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
 })
 
 describe('a Merkle tree that does not match an earlier checkpoint', () => {
-  it('suspends signing if rebuilding the tree shows that an event was altered', async () => {
+  it('causes signing to be suspended if a rebuild shows that an event was altered', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')

@@ -60,7 +60,7 @@ describe('a key file', () => {
     ],
     ['a key of another type', generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()],
     ['nothing', ''],
-  ])('is rejected without leaking its content if it contains %s', (_, text) => {
+  ])('is rejected if it contains %s, and the error does not reveal its content', (_, text) => {
     const file = join(createTestDirectory(), 'key.pem')
     writeFileSync(file, text)
     const read = readKeyFile(file)

@@ -76,7 +76,7 @@ describe("an event's Merkle leaf", () => {
     ['not base64', { salt: 'not base64!' }],
     ['base64 with stray bits', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
-  ])('falls back to an empty salt and hashes all metadata if the salt field is %s', (_, other) => {
+  ])('uses an empty salt, and hashes all of the metadata, if the salt field is %s', (_, other) => {
     const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
     expect(salt).toBe('')
     expect(JSON.parse(content).metadata).toEqual(other)

@@ -27,7 +27,7 @@ const enoch = {
 }
 const note = `${peter.text}\n${peter.line}`
 
-describe('compatibility with other signed note implementations', () => {
+describe('the signed note implementation', () => {
   it('produces the same encoded public key and signature as the Go reference example', () => {
     const privateKey = privateKeyOf(peter.seed)
     expect(createNoteVerifier('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)

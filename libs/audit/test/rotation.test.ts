@@ -13,7 +13,7 @@ const statement = signRotationStatement(rotation, old.signer)
 const body = statement.slice(0, statement.indexOf('\n\n') + 1)
 
 describe('a key rotation statement', () => {
-  it('yields the new key when verified with the old key', () => {
+  it('reveals the new public key when it is verified with the old key', () => {
     const read = verifyRotation(statement, old.verifier)
     expect(read).toMatchObject({ ok: true, rotation, to: { name: origin, vkey: next.verifier.vkey } })
   })

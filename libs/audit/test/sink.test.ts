@@ -78,7 +78,7 @@ describe('checkpoint storage over HTTPS', () => {
     ['redirects', (_, response) => void response.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /responded with 302/],
     ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
     ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
-  ])('fails without revealing the password or query string if the server %s', async (_, listener, says) => {
+  ])('fails if the server %s, and does not reveal the password or query string', async (_, listener, says) => {
     const sink = await startSink(listener)
     for (const asked of [sink.latest(true), sink.put(1, 'note')]) {
       const error = await asked.then(

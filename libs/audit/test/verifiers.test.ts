@@ -63,7 +63,7 @@ describe('a PEM public key', () => {
     ['a private key', pem(privateKey), 'k', /private key; provide the public key/],
     ['a key of another type', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
     ['a corrupt file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
-  ])('reports %s without including the key in the error', (_, text, name, why) => {
+  ])('is rejected when given %s, and the error does not include the key', (_, text, name, why) => {
     const read = parseNoteVerifier(text, name)
     expect(read).toEqual({ ok: false, why: expect.stringMatching(why) })
     expect(JSON.stringify(read)).not.toContain(text.split('\n')[1])

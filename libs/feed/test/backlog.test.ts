@@ -57,7 +57,7 @@ describe('the backlog count', () => {
     )
   })
 
-  it('is capped at 10,000 for readers that are far behind, and exact for the others', async () => {
+  it('is capped at 10,000 for readers that are far behind, and is exact for all other readers', async () => {
     const store = createMemoryStore()
     const feed = createFeed({ store })
     await store.append(

@@ -82,7 +82,7 @@ describe('the consumer registry', () => {
   })
 })
 
-describe("a consumer's progress", () => {
+describe("the consumer registry, when tracking a consumer's progress", () => {
   beforeEach(() => consumers.register(request))
 
   it('rejects an acknowledgment of an event that has not been delivered yet', async () => {
@@ -101,7 +101,7 @@ describe("a consumer's progress", () => {
     expect((await openConsumers(store).find(name))?.progress).toEqual({ acked: second, delivered: second })
   })
 
-  it('is not saved again if it has not changed', async () => {
+  it('does not save the progress again if it has not changed', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(1))
     const head = await store.head()
@@ -124,7 +124,7 @@ describe("a consumer's progress", () => {
     await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhaustedError)
   })
 
-  it('starts fresh if the consumer is deleted and re-created during an update', async () => {
+  it('discards the old progress if the consumer is deleted and re-created during an update', async () => {
     const registerAgain = async () => {
       await consumers.remove(name, null)
       await consumers.register(request)
@@ -144,7 +144,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await cursorOf(3) })
   })
 
-  it('is preserved for a re-created consumer when an update for the old consumer is still in progress', async () => {
+  it('does not let a delayed update for a deleted consumer overwrite the progress of a new consumer with the same name', async () => {
     await consumers.markDelivered(name, await place(1))
     let reads = 0
     const between: EventStore = {
@@ -180,7 +180,7 @@ describe("a consumer's progress", () => {
     expect(await consumers.acknowledge(name, await place(2))).toMatchObject({ ok: true })
   })
 
-  it('does not advance if the consumer is rewound while a page of events is being read', async () => {
+  it('does not advance the progress if the consumer is rewound while a page of events is being read', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(2))
     const slower = openConsumers(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
@@ -188,7 +188,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
   })
 
-  it('is no longer available after the consumer is removed', async () => {
+  it('no longer returns the progress after the consumer is removed', async () => {
     await consumers.remove(name, null)
     expect(await consumers.find(name)).toBeUndefined()
     for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))]) {
@@ -196,7 +196,7 @@ describe("a consumer's progress", () => {
     }
   })
 
-  it('is loaded by reading only the last event of its stream', async () => {
+  it("loads the progress by reading only the last event of the consumer's stream", async () => {
     for (let n = 1; n <= 3; n += 1) {
       await consumers.markDelivered(name, await place(n))
       await consumers.acknowledge(name, await place(n))
@@ -217,7 +217,7 @@ describe("a consumer's progress", () => {
     expect(readCount).toBe(1)
   })
 
-  it('must be reset with seek() if its cursor points to an event that no longer exists', async () => {
+  it("requires a call to seek() if the consumer's cursor points to an event that no longer exists", async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(3))
     const lost = createMemoryStore()

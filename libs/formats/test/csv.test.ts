@@ -40,7 +40,7 @@ const roundTripCell = (value: unknown): string => {
   return cell!
 }
 
-describe('CSV cells', () => {
+describe('the CSV cell formatter', () => {
   it('round-trips any string without letting a spreadsheet evaluate it', () => {
     const text = fc.string({
       unit: fc.constantFrom('=', '+', '-', '@', '\t', '\r', '\n', ' ', '"', "'", ',', ';', 'a', 'e', '1', '0', '\u200b', '＝', '💥'),

@@ -6,7 +6,7 @@ import { roomIndexSchema } from '../src/schema.js'
 import { waitUntilCaughtUp, createTempDirectory, startTestIndex, openTempStore } from './support/open.js'
 import { created, creationRequested, destroyed, record, roomEvent } from './support/room-events.js'
 
-describe('active rooms', () => {
+describe('the list of active rooms', () => {
   it('pages through active rooms in ID order and excludes destroyed rooms', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store, { file: join(createTempDirectory(), 'directory.db') })

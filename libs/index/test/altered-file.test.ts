@@ -19,7 +19,7 @@ const buildIndex = async () => {
   return { store, file, answer: expectedRooms }
 }
 
-it('logs a warning and rebuilds the index if any bit changed between two starts', async () => {
+it('logs a warning and rebuilds the index if even one bit of its file changed while the service was stopped', async () => {
   const { store, file, answer: expectedRooms } = await buildIndex()
   const original = readFileSync(file)
   const sealText = readFileSync(`${file}-seal`)
@@ -45,7 +45,7 @@ it('removes the clean shutdown marker while the index is open, and restores it o
   expect(roomIndex.messages).toEqual([])
 })
 
-it('uses an intact index that has no clean shutdown marker, as after a crash', async () => {
+it('keeps using an intact index file when the clean shutdown marker is missing, for example after a crash', async () => {
   const { store, file, answer: expectedRooms } = await buildIndex()
   rmSync(`${file}-seal`)
   const roomIndex = await startTestIndex(store, { file })

@@ -21,27 +21,30 @@ const listChanged = (roomIndex: RoomIndex, recordedSince: string | undefined): r
   itemsOf(roomIndex.listBroadcasts({ limit: 9, recordedSince, sort: 'startedAt' })).map(({ roomId, life }) => `${roomId} ${life}`)
 
 describe('polling broadcasts with recordedSince', () => {
-  it.each(Object.entries(changes))('returns a broadcast that %s changed, despite clock skew between instances', async (_name, change) => {
-    const store = createMemoryStore()
-    const roomIndex = await startTestIndex(store)
-    await record(
-      store,
-      'show',
-      roomEvent(created('show', 'anna'), 0),
-      roomEvent(destroyed('show'), 10),
-      roomEvent(created('show', 'anna'), 20),
-    )
-    await record(store, 'other', roomEvent(created('other', 'ben'), 100))
-    await waitUntilCaughtUp(roomIndex)
-    const recordedUntil = roomIndex.recordedUntil()
-    expect(listChanged(roomIndex, recordedUntil)).toEqual(['other 1'])
+  it.each(Object.entries(changes))(
+    'returns a broadcast that was changed by %s, despite clock skew between instances',
+    async (_name, change) => {
+      const store = createMemoryStore()
+      const roomIndex = await startTestIndex(store)
+      await record(
+        store,
+        'show',
+        roomEvent(created('show', 'anna'), 0),
+        roomEvent(destroyed('show'), 10),
+        roomEvent(created('show', 'anna'), 20),
+      )
+      await record(store, 'other', roomEvent(created('other', 'ben'), 100))
+      await waitUntilCaughtUp(roomIndex)
+      const recordedUntil = roomIndex.recordedUntil()
+      expect(listChanged(roomIndex, recordedUntil)).toEqual(['other 1'])
 
-    await change(store)
-    await waitUntilCaughtUp(roomIndex)
+      await change(store)
+      await waitUntilCaughtUp(roomIndex)
 
-    expect(listChanged(roomIndex, recordedUntil)).toEqual(['show 2', 'other 1'])
-    const rebuiltIndex = await startTestIndex(store)
-    await waitUntilCaughtUp(rebuiltIndex)
-    expect(listChanged(rebuiltIndex, recordedUntil)).toEqual(['show 2', 'other 1'])
-  })
+      expect(listChanged(roomIndex, recordedUntil)).toEqual(['show 2', 'other 1'])
+      const rebuiltIndex = await startTestIndex(store)
+      await waitUntilCaughtUp(rebuiltIndex)
+      expect(listChanged(rebuiltIndex, recordedUntil)).toEqual(['show 2', 'other 1'])
+    },
+  )
 })

@@ -8,7 +8,7 @@ import { created, record, roomEvent, updated } from './support/room-events.js'
 
 const recordRoom = (store: EventStore, id: string): Promise<void> => record(store, id, roomEvent(created(id, 'anna'), 0))
 
-describe('subscribing to the event log', () => {
+describe('the room index, when following the event log', () => {
   it('resolves waitFor to true when the position is indexed, and to false on timeout', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store)

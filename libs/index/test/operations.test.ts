@@ -38,8 +38,8 @@ const setUp = async () => {
   return { store, roomIndex }
 }
 
-describe('operations in the index', () => {
-  it("finds an operation's room, and returns undefined for an unknown ID", async () => {
+describe('the operation index', () => {
+  it('finds the room of an operation, and returns undefined for an unknown operation ID', async () => {
     const { roomIndex } = await setUp()
     expect(roomIndex.findOperation('op-a')).toEqual({ roomId: 'r1' })
     expect(roomIndex.findOperation('op-d')).toEqual({ roomId: 'r2' })

@@ -15,7 +15,7 @@ const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   return { store, roomIndex, of }
 }
 
-describe("an account's ownership periods", () => {
+describe("the query for an account's ownership periods", () => {
   it('lists ownership periods across all rooms and broadcasts, newest first', async () => {
     const { roomIndex, of } = await setUp({
       r1: [
@@ -70,7 +70,7 @@ describe("an account's ownership periods", () => {
     expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
-  it('does not list a period twice when a late callback contradicts an owner change found by reconciliation', async () => {
+  it('does not list a period twice when a late callback contradicts an owner change that reconciliation found', async () => {
     const inferred = { source: 'reconciliation', timeSource: 'observed' } as const
     const { of } = await setUp({
       r1: [
@@ -97,7 +97,7 @@ describe("an account's ownership periods", () => {
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
-  it('includes a room once knownAt reaches the first recorded event that mentions the account', async () => {
+  it('includes a room only if an event that mentions the account had been recorded by the knownAt time', async () => {
     const { roomIndex } = await setUp({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })

@@ -25,7 +25,7 @@ const planOfRooms = (filter: RoomFilter, sort: RoomSort, after?: string[]): stri
 const indexesUsed = (...page: Parameters<typeof planOfRooms>): string[] =>
   planOfRooms(...page).match(/(?<=(SEARCH|SCAN) rooms USING )[^(]*\(.*?\)/g) ?? []
 
-describe('query plans', () => {
+describe('the SQLite query plan', () => {
   it('reads rooms without sorting for every combination of order, owner, and status', () => {
     for (const sort of sorts) {
       for (const owner of [{}, { owner: 'anna' }]) {
@@ -129,7 +129,7 @@ describe('query plans', () => {
     ])
   })
 
-  it('finds the rooms that an account may have owned by primary key, without sorting', () => {
+  it('uses the primary key, without sorting, to find the rooms that an account may have owned', () => {
     const parameters = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
     const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(parameters)
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])

@@ -29,8 +29,8 @@ const buildIndex = async () => {
   return { store, file }
 }
 
-describe('reopening the index', () => {
-  it('resumes a room with a long history from its snapshot without missing later events', async () => {
+describe('a reopened index', () => {
+  it('restores a room with a long history from its snapshot, and also applies the later events', async () => {
     const store = await openTempStore()
     const options = { file: join(createTempDirectory(), 'directory.db'), compactionLimits: { min: 2, max: 8 } }
     const first = await startTestIndex(store, options)
@@ -95,7 +95,7 @@ describe('reopening the index', () => {
     ['longer', ['q1', 'q2', 'q3', 'q4', 'q5']],
     ['made up of the same rooms in a different order', ['r3', 'r2', 'r1', 'r4']],
     ['made up of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
-  ])('rebuilds the index if it was built from a different event log (%s)', async (_, ids) => {
+  ])('is rebuilt if it was built from a different event log (%s)', async (_, ids) => {
     const { file } = await buildIndex()
     const roomIndex = await startTestIndex(await otherStore(ids), { file })
     expect(roomIndex.messages.join()).toContain('another log')
@@ -123,7 +123,7 @@ describe('reopening the index', () => {
     db.exec(sql)
     db.close()
   }
-  it.each(damages)('rebuilds the index when its file %s', async (_, damage) => {
+  it.each(damages)('is rebuilt when its file %s', async (_, damage) => {
     const { store, file } = await buildIndex()
     damage(file)
     const roomIndex = await startTestIndex(store, { file })

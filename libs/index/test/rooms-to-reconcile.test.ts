@@ -7,8 +7,8 @@ import { created, observed, ownerChangeRequested, record, roomEvent, updated } f
 const gone = (roomId: string) => ({ type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByUser' } }) as const
 const nothingFound = (roomId: string) => ({ type: 'RoomObserved', data: { roomId, exists: false } }) as const
 
-describe('rooms that need a reconciliation check', () => {
-  it('lists a room that changed after being destroyed, even across restarts, until a later event explains the change', async () => {
+describe('the query for rooms that need a reconciliation check', () => {
+  it('keeps listing a room that changed after its destruction, even across restarts, until a later event explains the change', async () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
     const roomIndex = await startTestIndex(store, { file })

@@ -39,7 +39,7 @@ it('uses the latest recordedAt for a broadcast when two simultaneous events are 
   expect(itemsOf(roomIndex.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
 })
 
-describe('listed rooms', () => {
+describe('the room list', () => {
   it('includes the full state of a room that was updated and then destroyed by a command', async () => {
     const roomIndex = await setUp((store) =>
       record(
@@ -204,7 +204,7 @@ describe('filtering and searching rooms', () => {
     expect(found('nobody')).toEqual([[], []])
   })
 
-  it('returns every changed room for recordedSince, despite late callbacks and clock skew', async () => {
+  it('returns every room that changed after the recordedSince time, despite late callbacks and clock skew', async () => {
     const recorded = (second: number) => ({ recordedAt: at(second) })
     const seed = [
       ['a', roomEvent(created('a', 'anna'), 1, recorded(100))],

@@ -32,7 +32,7 @@ const overMessagePort = async (store: EventLog) => {
 it.each([
   ['in this thread', inThisThread],
   ['in another thread', overMessagePort],
-])('reads new events as soon as waitFor is called, when the projector runs %s', async (_, open) => {
+])('reads new events as soon as waitFor is called if the projector runs %s', async (_, open) => {
   const store = await openTempStore()
   const projector = await open(withManualWakeUp(store))
   onTestFinished(() => projector.stop())

@@ -221,7 +221,7 @@ describe('the drift scan', () => {
     return rooms.filter(({ life }) => life?.status === 'destroyed').length
   }
 
-  it('pauses with a single alert and marks no rooms as destroyed when all rooms are missing at the vendor', async () => {
+  it('pauses, raises a single alert, and marks no rooms as destroyed when all rooms are missing at the vendor', async () => {
     const { drift, vendor, checked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
     drift.start()
     await eventually(() => checked.length >= 80)
@@ -247,7 +247,7 @@ describe('the drift scan', () => {
     )
   })
 
-  it('marks consecutive missing rooms as destroyed without pausing if they are under 10% of all rooms', async () => {
+  it('does not pause for consecutive missing rooms that are under 10% of all rooms, and marks them as destroyed', async () => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(150), { rate: 1000 })
     const gone = createRoomIds(150).slice(20, 33)
     let checks = 0
@@ -272,7 +272,7 @@ describe('the drift scan', () => {
     expect(await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)).toBe(false)
   })
 
-  it('completes an approved mass deletion without pausing again when the vendor is briefly unreachable', async () => {
+  it('completes an approved mass deletion and does not pause again, even if the vendor is briefly unreachable', async () => {
     const { drift, vendor, ledger, hold, held } = await setUpDriftScan(createRoomIds(11))
     vendor.respond = rejectedWith(100004)
     drift.start()

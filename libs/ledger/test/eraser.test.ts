@@ -84,7 +84,7 @@ describe('erasing an account from event data', () => {
     expect(await eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
-  it("removes a callback's body, IP addresses, and hashes if only the body names the account", async () => {
+  it("removes a callback's body, IP addresses, and hashes if the account appears only in the body", async () => {
     const body = JSON.stringify({ Operator_Account: 'ben', Guest_Account: ['ann'] })
     const callback = {
       command: 'Live.X',
@@ -137,7 +137,7 @@ describe('erasing an account from an event that names it', () => {
     expect(await createEraser({ ...erasure, account, mentions: 'keep' }).eraseIn([event])).toHaveLength(Number(isNamed))
   })
 
-  it("replaces the account as a callback's actor, but keeps a credential with the same name", async () => {
+  it('replaces the account when it is the actor of a callback, but keeps a credential that has the same name', async () => {
     const actor = { kind: 'apiClient', id: 'ann' }
     expect((await eraseEvent(fact(0, { to: 'ben' }, { actor })))?.metadata['actor']).toEqual({ kind: 'apiClient', id: 'erased:7' })
     expect(await eraseEvent(fact(0, { to: 'ben' }, { actor, source: 'command' }))).toBeUndefined()
@@ -183,7 +183,7 @@ describe('erasing an account that is mentioned in text', () => {
     ['12345678', 'by erased:7'],
     ['张三', 'by 张三'],
     ['张三丰', 'by erased:7'],
-  ])('replaces the account by default only if it is at least 8 bytes long (%s)', async (account, text) => {
+  ])('replaces mentions by default only if the account ID is at least 8 bytes long (%s)', async (account, text) => {
     expect(await eraseText(account, `by ${account}`)).toEqual({
       text,
       found: [{ roomId: 'r1', field: 'customInfo', excerpt: `by ${account}` }],
@@ -213,7 +213,7 @@ describe('erasing an account from a room', () => {
     ])
   })
 
-  it('clears the room name when the alias of a previously erased owner is erased', async () => {
+  it('clears the room name when the account is the pseudonym of a previously erased owner', async () => {
     const events = [
       event(0, 'RoomCreated', { owner: 'erased:1' }),
       event(1, 'RoomUpdated', { info: { roomName: 'Siti', customInfo: 'erased:1' } }),
@@ -222,7 +222,7 @@ describe('erasing an account from a room', () => {
     expect(changes).toMatchObject([{ owner: 'erased:7' }, { info: { roomName: null, customInfo: 'erased:1' } }])
   })
 
-  it('changes the ID of a room that the account owned, and clears the room name only for broadcasts with no other owner', async () => {
+  it('changes the ID of a room that the account owned, and clears the room name only in broadcasts that had no other owner', async () => {
     const info = { roomName: 'Show', customInfo: 'x' }
     const changes = await eraseWithKeep([
       event(0, 'RoomCreated', { owner: 'ann' }),
@@ -294,7 +294,7 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('causes its replay event to get a new ID too, because that ID is derived from the original ID', async () => {
+  it('causes the event that records its replay to get a new ID too, because that ID is derived from the original one', async () => {
     const stream = 'callbackQuarantine-Live.Unknown'
     const callback = { command: 'Live.Unknown', receivedFrom: '::1', bodySha256: '', body: '{"Operator_Account":"ann"}' }
     const [quarantined, replay] = await eraseIn([
@@ -332,11 +332,11 @@ describe('erasing an account from the `by` filter in the access log', () => {
     return { ...fact(0, data, { source: 'command' }, 'auditAccess'), type: 'AuditAccessed' }
   }
 
-  it('treats the value as a mention if no credential in the log has that ID', async () => {
+  it('replaces the value if it is not the ID of any credential in the log', async () => {
     expect((await eraseEvent(search('auditor')))?.data['query']).toEqual({ by: 'erased:7' })
   })
 
-  it('keeps the ID of a credential', async () => {
+  it('keeps the value if it is the ID of a credential', async () => {
     expect(await eraseEvent(search('ann'))).toBeUndefined()
   })
 })

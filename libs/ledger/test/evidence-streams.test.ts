@@ -4,7 +4,7 @@ import { merkleTreeStreams } from '../src/index.js'
 
 describe('Merkle tree coverage', () => {
   it.each(['room-r1', 'room-', 'callbackQuarantine-Live.X', 'callbackKept-Live.Y', 'auditAccess', 'erasures'])(
-    'includes the stream %s, and matches it with a stream name prefix',
+    'includes the stream %s, which also matches one of the audited stream name prefixes',
     (stream) => {
       expect(isAuditedStream(merkleTreeStreams, stream)).toBe(true)
       expect(merkleTreeStreams.some((name) => stream.startsWith(name))).toBe(true)

@@ -108,7 +108,7 @@ describe('listing anomalies for a room without events', () => {
   })
 })
 
-describe('listing anomalies of a long room with a custom threshold', () => {
+describe('listing the anomalies of a room with a long history, using a custom threshold', () => {
   it('examines only a few callbacks in each turn of the event loop', async () => {
     const { anomalies, ledger } = await setUp({ long: 3_000 })
     await ledger.loadCurrent('long')

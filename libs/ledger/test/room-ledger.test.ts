@@ -39,8 +39,8 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
   }
 }
 
-describe('several instances that share a store', () => {
-  it('stores an event only once when two instances append it concurrently, and only one instance reports writing it', async () => {
+describe('a service instance that shares its store with other instances', () => {
+  it('stores an event only once if another instance appends it concurrently, and only one of them reports the write', async () => {
     const log = createMemoryStore()
     const store = withBarrier(log, 2)
     const now = () => new Date().toISOString()
@@ -68,8 +68,8 @@ describe('several instances that share a store', () => {
   })
 })
 
-describe('recorded events', () => {
-  it('tags facts, but not API requests, with a life number that increases when the room is created again', async () => {
+describe('recording events', () => {
+  it('adds a life number to facts but not to API requests, and increases the number when the room is re-created', async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
     const observe = (exists: boolean) => ({

@@ -118,7 +118,7 @@ describe('running a command while the store is unavailable', () => {
 
 describe('running a command while the vendor cannot be called', () => {
   it.each(['busy', 'away'] as const)(
-    'returns a retry delay without storing the request or its idempotency key if the vendor is %s',
+    'returns a retry delay if the vendor is %s, and does not store the request or its idempotency key',
     async (cause) => {
       const { run, calls, refuse, store } = setUp()
       refuse(cause)

@@ -13,7 +13,7 @@ const validConfig: CallbackConfig = {
   token: 'old',
 }
 
-describe('callback type aliases', () => {
+describe('the comparison of callback types', () => {
   const names = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
   it.each([names, names.toReversed()])('treats the enabled callback type %s as equivalent to the required type %s', (subscribed, kept) => {
     const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), subscribed] }

@@ -7,7 +7,7 @@ const requestTime = '1669872112'
 const sign = '17773bc39a671d7b9aa835458704d2a6db81360a5940292b587d6d760d484061'
 const now = Number(requestTime) * 1000
 
-describe('callback signatures', () => {
+describe('the callback signature check', () => {
   it("matches the vendor's test vector", () => {
     expect(signCallback(token, 1669872112)).toBe(sign)
     expect(verifyCallbackSignature({ sign, requestTime }, [token], now)).toBe('ok')

@@ -23,7 +23,7 @@ const echo: VendorBehavior = (response, request) => {
   response.end(JSON.stringify(fail(70003, `bad sig ${userSig} of ${clientSettings.secretKey} ${'!'.repeat(5000)}`)))
 }
 
-describe('writes with an unknown outcome', () => {
+describe('the client, when the outcome of a write is unknown', () => {
   it.each<[string, VendorBehavior, string]>([
     ['HTTP 502', (response) => response.writeHead(502).end('<html>'), 'http-502'],
     [
@@ -71,7 +71,7 @@ describe('writes with an unknown outcome', () => {
   it.each<[string, VendorBehavior]>([
     ['nothing', silent],
     ['only headers', headersOnly],
-  ])('aborts current and later calls on shutdown (received from the vendor so far: %s)', async (_what, behavior) => {
+  ])('aborts in-flight and later calls on shutdown when the vendor has sent %s so far', async (_what, behavior) => {
     const { live, vendor } = await startClient([behavior], { timeoutMs: 60_000 })
     const waiting = live.destroyRoom({ roomId: 'r' })
     while (vendor.calls.length === 0) {
@@ -106,7 +106,7 @@ describe('writes with an unknown outcome', () => {
   })
 })
 
-describe('vendor error details', () => {
+describe('the client, when parsing a vendor response', () => {
   it.each<[string, string, object | undefined]>([
     [
       'an internal error',
@@ -164,7 +164,7 @@ describe('vendor error details', () => {
   })
 })
 
-describe('read retries', () => {
+describe('the client, when a read fails', () => {
   it('retries a read with an unknown outcome', async () => {
     const { live, vendor } = await startClient([fail(100001), (response) => response.writeHead(502).end(), ok({ RoomInfo: {} })])
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })

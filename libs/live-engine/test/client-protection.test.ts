@@ -83,7 +83,7 @@ describe('client rate limiting', () => {
   })
 })
 
-describe('an unreachable vendor', () => {
+describe('the client, when the vendor is unreachable', () => {
   it('stops sending calls after ten failures and resumes when a read-only probe succeeds', async () => {
     const { live, vendor, recover } = await startWithVendorDown()
     for (const _ of times(breakerFailureThreshold, Number)) {
@@ -121,7 +121,7 @@ describe('an unreachable vendor', () => {
     expect(probes[1]!.at - probes[0]!.at).toBeGreaterThanOrEqual(1990)
   })
 
-  it('still sends a write that reserved a rate limiter slot before the circuit breaker opened', async () => {
+  it('still sends a write if its rate limiter slot was reserved before the circuit breaker opened', async () => {
     const { live, vendor } = await startWithVendorDown()
     const { permit } = await live.admit('destroyRoom')
     for (const _ of times(breakerFailureThreshold, Number)) {
@@ -158,7 +158,7 @@ describe('an unreachable vendor', () => {
   })
 })
 
-describe('configuration errors', () => {
+describe('the client, when the vendor returns a configuration error', () => {
   it('reports each error code once without retrying, and clears the error when a call succeeds', async () => {
     const reported: ConfigurationFault[] = []
     const now = Date.parse('2026-03-26T00:00:00Z')

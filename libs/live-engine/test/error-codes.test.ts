@@ -9,7 +9,7 @@ import {
 } from '#live-engine'
 import { problemTypes, type ProblemType } from '#platform'
 
-describe('vendor error codes', () => {
+describe('the table of vendor error codes', () => {
   // The rows of the vendor's table of Live engine codes (https://trtc.io/document/60027, and https://trtc.io/document/63401 for 100026).
   it('classifies every documented Live engine code', () => {
     const table =
@@ -73,7 +73,7 @@ describe('vendor error codes', () => {
   })
 })
 
-describe('vendor limits', () => {
+describe("the check for the vendor's length limits", () => {
   it('counts bytes, not characters', () => {
     expect(byteLength('é')).toBe(2)
     expect(fitsByteLimit('a'.repeat(48), vendorLimits.roomIdBytes)).toBe(true)

@@ -25,7 +25,7 @@ const everyCommand = [
 ]
 const noCreateTime = JSON.stringify(withInfoFields(samples.created, { CreateTime: undefined }))
 
-describe('EventTime', () => {
+describe('parsing EventTime', () => {
   it.each([
     ['1756986061775', '2025-09-04T11:41:01.775Z'],
     ['"1756986061775"', '2025-09-04T11:41:01.775Z'],
@@ -101,7 +101,7 @@ describe('EventTime', () => {
   })
 })
 
-describe('CreateTime', () => {
+describe('parsing CreateTime', () => {
   const withoutEventTime = (json: string): string =>
     withRawJson(withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined }), json)
 
@@ -110,7 +110,7 @@ describe('CreateTime', () => {
     ['"1703589922"', '2023-12-26T11:25:22.000Z'],
     ['1703589922780', '2023-12-26T11:25:22.780Z'],
     ['"1703589922780"', '2023-12-26T11:25:22.780Z'],
-  ])('is used when a room creation callback has no EventTime (CreateTime: %s)', (json, occurredAt) => {
+  ])('uses the value when a room creation callback has no EventTime (CreateTime: %s)', (json, occurredAt) => {
     expect(readTimes(withoutEventTime(json))).toEqual({ occurredAt, timeSource: 'createTime', ignored: [] })
   })
 
@@ -118,7 +118,7 @@ describe('CreateTime', () => {
     expect(readTimes(withoutEventTime(json))).toEqual({ ...received, ignored: ['RoomInfo.CreateTime'] })
   })
 
-  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('is not used when EventTime is valid (CreateTime: %s)', (json) => {
+  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('ignores the value when EventTime is valid (CreateTime: %s)', (json) => {
     const body = withRawJson(withInfoFields(samples.created, { CreateTime: '@' }), json)
     expect(readTimes(body)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
   })
@@ -138,7 +138,7 @@ describe('CreateTime', () => {
   })
 })
 
-describe('implausible times', () => {
+describe('the plausibility check for timestamps', () => {
   it.each([
     ['just over a minute after receipt', String(now + maxVendorClockLeadMs + 1), iso(now + maxVendorClockLeadMs + 1)],
     ['an hour after receipt', String(now + 3_600_000), iso(now + 3_600_000)],
@@ -174,7 +174,7 @@ describe('implausible times', () => {
     })
   })
 
-  it('checks plausibility relative to the time the callback was received', () => {
+  it('compares the timestamp with the time at which the callback was received', () => {
     const body = withFields(samples.ownerChanged, { EventTime: now })
     expect(readTimes(body, iso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
     expect(readTimes(body, iso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })

@@ -67,7 +67,7 @@ const values: readonly (readonly [field: string, json: string, ours: string, rea
 const withInfo = (sample: string, field: string, json: string): string =>
   JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
-describe('optional fields with an undocumented type', () => {
+describe('the parser, given an optional field with an undocumented type', () => {
   it.each(values)(
     'converts the callback field %s to its documented type, or ignores it if the value is ambiguous (value: %s)',
     (field, json, ourName, expected) => {
@@ -230,14 +230,14 @@ describe('the callback parser, given required fields in other formats', () => {
     expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
-  it('skips invalid metadata entries and lists at most 100 of them', () => {
+  it('skips invalid metadata entries, and reports at most 100 of the skipped entries', () => {
     const Metadata = [...Array.from({ length: 5000 }, () => 5), { Key: 'a', Value: 'b' }]
     const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
     expect(fact.data).toHaveProperty('entries', { a: 'b' })
     expect(ignored).toHaveLength(100)
   })
 
-  it('uses the valid RoomId if only one of the top-level and RoomInfo values is valid', () => {
+  it('uses the valid RoomId if the field appears both at the top level and in RoomInfo but only one value is valid', () => {
     const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
     const outer = translateToFact(withFields(samples.created, { RoomId: true }))

@@ -18,7 +18,7 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
     expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('uses the receipt time and a stable event ID if a callback other than room creation has no EventTime', () => {
+  it('uses the receipt time and a stable event ID when EventTime is missing, except for room creation callbacks', () => {
     for (const sample of [
       samples.updated,
       samples.ownerChanged,
@@ -162,7 +162,7 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
   })
 })
 
-describe('the actor of a callback', () => {
+describe('determining the actor of a callback', () => {
   it.each([
     ['@TIM#SYSTEM', undefined, { kind: 'system', id: '@TIM#SYSTEM' }],
     ['@TIM#SYSTEM', 'RESTAPI', { kind: 'system', id: '@TIM#SYSTEM' }],

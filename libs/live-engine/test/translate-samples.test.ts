@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
 
-describe("the vendor's documented samples", () => {
+describe("the callback parser, given the vendor's documented samples", () => {
   it('translates a room creation callback to RoomCreated', () => {
     expect(translateToFact(samples.created)).toMatchObject({
       kind: 'fact',
@@ -90,7 +90,7 @@ describe("the vendor's documented samples", () => {
     })
   })
 
-  it('translates a production callback for an automatically destroyed room without Category or Statistic', () => {
+  it('translates a real callback that reports an automatic room destruction and has no Category or Statistic field', () => {
     const { fact, actor, occurredAt } = translateToFact(samples.destroyedInProduction)
     expect(actor).toEqual({ kind: 'system', id: '@TIM#SYSTEM' })
     expect(occurredAt).toBe('2025-09-04T11:41:01.775Z')

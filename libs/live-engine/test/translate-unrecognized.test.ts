@@ -7,7 +7,7 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 const { withFields, withInfoFields } = samples
 
-describe('callbacks with missing or invalid required fields', () => {
+describe('the callback parser, given missing or invalid required fields', () => {
   it.each<[string, object, string]>([
     ['a create without RoomInfo', withFields(samples.created, { RoomInfo: undefined, RoomId: 'a' }), 'RoomInfo is required'],
     ['a create with a null RoomInfo', withFields(samples.created, { RoomInfo: null, RoomId: 'a' }), 'RoomInfo is required'],
@@ -107,7 +107,7 @@ describe('callback type classification', () => {
   })
 })
 
-describe('untrusted metadata keys', () => {
+describe('the callback parser, given untrusted metadata keys', () => {
   it('treats __proto__ as an ordinary key, and keeps the last value of a repeated key', () => {
     const Metadata = [
       { Key: '__proto__', Value: 'x' },
@@ -121,7 +121,7 @@ describe('untrusted metadata keys', () => {
   })
 })
 
-describe('arbitrary input', () => {
+describe('the callback parser, given arbitrary input', () => {
   it('preserves any metadata keys and values', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }))), (pairs) => {

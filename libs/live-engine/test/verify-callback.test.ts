@@ -40,7 +40,7 @@ describe('createCallbackVerifier', () => {
 })
 
 describe('createReplayWindow', () => {
-  it.each([0, 5, 60])("accepts a signature for one minute after first use when the sender's clock is %i s ahead", (ahead) => {
+  it.each([0, 5, 60])("accepts a signature for one minute after its first use, even if the sender's clock is %i s ahead", (ahead) => {
     const isWithinWindow = createReplayWindow()
     expect([0, 30_000, 60_000].map((ms) => isWithinWindow(second(ahead), now + ms))).toEqual([true, true, true])
     // If the clocks agree, the RequestTime check has already rejected the signature by now.

@@ -9,7 +9,7 @@ const hash = (secret: string): string => createHash('sha256').update(secret).dig
 const reader = { id: 'reader', sha256: hash('s1'), scopes: ['rooms:read'] }
 const writer = { id: 'writer', sha256: hash('s2').toUpperCase(), scopes: ['rooms:read', 'rooms:command'], mayActFor: true }
 
-describe('API keys', () => {
+describe('the API key registry', () => {
   let directory: string
   let file: string
   beforeAll(() => {
@@ -65,7 +65,7 @@ describe('API keys', () => {
   })
 
   it.runIf(process.platform !== 'win32').each([0o666, 0o664, 0o646, 0o620, 0o602])(
-    'rejects a file that is writable by other users (mode %o), including on reload',
+    'rejects a file that other users can write to (mode %o), both at startup and on reload',
     (mode) => {
       write([reader])
       chmodSync(file, 0o644)

@@ -49,7 +49,7 @@ class ForgottenController {
 
 const key = (id: string, fields: object) => ({ id, sha256: createHash('sha256').update(id).digest('hex'), ...fields })
 
-describe('authentication and authorization', () => {
+describe('access control', () => {
   let running: RunningApp
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   let directory: string
@@ -82,12 +82,12 @@ describe('authentication and authorization', () => {
   const get = (path: string, credential?: string) =>
     credential === undefined ? running.http.get(path) : running.http.get(path).set('Authorization', `Bearer ${credential}`)
 
-  it('identifies the requester by an API key with the required scope', async () => {
+  it('identifies the requester from an API key that has the required scope', async () => {
     const response = await get('/guarded', 'reader')
     expect([response.status, response.body]).toEqual([200, { kind: 'apiKey', id: 'reader' }])
   })
 
-  it('identifies the requester by a token with the required scope', async () => {
+  it('identifies the requester from a token that has the required scope', async () => {
     expect((await get('/guarded', await issuer.token())).body).toEqual({ kind: 'oidc', id: 'ann' })
   })
 
@@ -145,7 +145,7 @@ describe('authentication and authorization', () => {
     expect((await get('/open', 'reader')).status).toBe(500)
   })
 
-  it('responds with 503 if the issuer is unavailable, so that the client keeps its token', async () => {
+  it('responds with 503 if the issuer is unavailable, so that the client does not discard its token', async () => {
     const unavailableIssuer = await startIssuer()
     const other = await startApp({
       controllers: [GuardedController],

@@ -6,7 +6,7 @@ import { isPrototypeKey } from '../src/http/prototype-keys.js'
 import { startApp, type RunningApp } from './support/app.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('request bodies', () => {
+describe('request body parsing', () => {
   let running: RunningApp
   beforeAll(async () => {
     running = await startApp()
@@ -174,7 +174,7 @@ describe('request bodies', () => {
   })
 })
 
-describe('query parameters', () => {
+describe('query string parsing', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())

@@ -136,7 +136,7 @@ describe('toRedactedPath', () => {
   })
 })
 
-describe('metrics', () => {
+describe('the metrics endpoint', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
@@ -190,7 +190,7 @@ describe('metrics', () => {
   })
 })
 
-describe('health checks', () => {
+describe('the readiness endpoint', () => {
   const healthy: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
   const ready = async (...checks: HealthCheck[]) => {
     const { app, http, log } = await startApp({ checks })
@@ -205,7 +205,7 @@ describe('health checks', () => {
     expect([response.status, response.body.details]).toEqual([200, { store: { engine: 'sqlite', status: 'up' } }])
   })
 
-  it('returns 503 with the name of the failing check, while liveness still passes', async () => {
+  it('returns 503 with the name of the failing check, while the liveness endpoint still succeeds', async () => {
     const { response } = await ready(healthy, { name: 'projections', check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }) })
     expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/not-ready', '1'])
     expect(response.body.errors).toEqual({ projections: ['is down: {"lag":9}'] })

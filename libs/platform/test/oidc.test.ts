@@ -113,7 +113,7 @@ describe('OIDC token verification', () => {
         return `${header}.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.${signature}`
       },
     ],
-  ])('rejects a token %s, with a reason that mentions %s', async (_, reason, make) => {
+  ])('rejects a token %s, and gives a reason that mentions %s', async (_, reason, make) => {
     const verdict = await oidc().verify(await make())
     expect(verdict).toEqual({ refused: expect.stringContaining(reason) })
     // These are the characters that `error_description` allows (RFC 6750, section 3).
@@ -178,7 +178,7 @@ describe('OIDC token verification', () => {
     })
 
     // A `kid` only has to be unique within one key set, so a later key may reuse it (RFC 7517, section 4.5).
-    it('picks up a replaced key with an unchanged key ID after 30 seconds, without refetching for every invalid signature', async () => {
+    it('picks up a new key that reuses a key ID after 30 seconds, but does not refetch the keys for every invalid signature', async () => {
       const verifier = oidc()
       const old = await issuer.token({ exp: soon() + 600 })
       expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })

@@ -44,7 +44,7 @@ class FailController {
   }
 }
 
-describe('problem details', () => {
+describe('error handling with problem details', () => {
   let running: RunningApp
   let port: number
   beforeAll(async () => {
@@ -100,11 +100,11 @@ describe('problem details', () => {
     expect(headers['allow']).toBe('GET, HEAD, POST')
   })
 
-  it('adds Retry-After to a 503 that does not set one', async () => {
+  it('adds a Retry-After header to a 503 response that lacks one', async () => {
     expect((await running.http.get('/fail/store')).headers['retry-after']).toBe('1')
   })
 
-  it('tells the client that the outcome is unknown and how to retry when the store is unavailable', async () => {
+  it('responds to a store outage by telling the client that the outcome is unknown and how to retry', async () => {
     const { body } = await running.http.get('/fail/store')
     for (const text of [body.detail, problemTypes['store-unavailable'].meaning]) {
       expect(text).not.toMatch(/nothing was/i)
@@ -156,7 +156,7 @@ describe('problem details', () => {
   })
 })
 
-describe('problem types', () => {
+describe('the catalog of problem types', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())

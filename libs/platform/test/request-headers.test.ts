@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { matchesIfNoneMatch, parseEntityTags, parsePreferHeader } from '../src/index.js'
 
-describe('entity tags', () => {
+describe('the entity tag parser', () => {
   it.each<[string, ReturnType<typeof parseEntityTags>]>([
     ['*', '*'],
     ['"4"', ['4']],
@@ -24,7 +24,7 @@ describe('entity tags', () => {
   })
 })
 
-describe('the Prefer header', () => {
+describe('the Prefer header parser', () => {
   it.each<[string | undefined, Record<string, string>]>([
     [undefined, {}],
     ['Respond-Async, WAIT="10"; a=b', { 'respond-async': '', wait: '10' }],

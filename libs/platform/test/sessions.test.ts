@@ -17,7 +17,7 @@ const createApp = (secret = randomBytes(32), trusted = oidc) => {
 }
 const getCookie = ({ headers }: { readonly headers: Record<string, unknown> }): string => String(headers['set-cookie']).split(';')[0]!
 
-describe('browser sessions', () => {
+describe('the browser session handler', () => {
   it('accepts a cookie only on instances with the same secret and OIDC settings', async () => {
     const secret = randomBytes(32)
     const signIn = await createApp(secret).inject({ method: 'POST', url: '/' })

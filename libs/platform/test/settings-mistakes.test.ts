@@ -27,7 +27,7 @@ const findProblems = (variables: Environment): Record<string, string> => {
   }
 }
 
-describe('missing or misspelled settings', () => {
+describe('loading missing or misspelled settings', () => {
   it.each([
     ['LIVE_BASEURL', 'LIVE_BASE_URL'],
     ['LIVE_URL', 'LIVE_BASE_URL'],
@@ -83,7 +83,7 @@ describe('missing or misspelled settings', () => {
     expect(isVendorConfigured({ LIVE_RATE_LIMIT: '5', LIVE_TIMEOUT_MS: '500', LIVE_SECRET_KEY: ' ', PORT: '1' })).toBe(false)
   })
 
-  it('lists the other vendor variables that are set when it reports a missing LIVE_BASE_URL', () => {
+  it('reports a missing LIVE_BASE_URL along with the other vendor variables that are set', () => {
     const { LIVE_BASE_URL: _, ...rest } = env
     const { LIVE_BASE_URL: message } = findProblems({ ...rest, LIVE_BASEURL: 'https://vendor' })
     for (const name of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY', 'LIVE_CALLBACK_TOKEN', 'LIVE_BASEURL']) {
@@ -113,7 +113,7 @@ describe('sandbox mode', () => {
   })
 })
 
-describe('weak secrets', () => {
+describe('the secret strength check', () => {
   it.each([
     ['LIVE_CALLBACK_TOKEN', 'Zq'],
     ['LIVE_CALLBACK_TOKEN', 'fifteen-letters'],

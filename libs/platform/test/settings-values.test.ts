@@ -27,7 +27,7 @@ const writeSecret = (content: string | Buffer): string => {
   return file
 }
 
-describe('secrets in files', () => {
+describe('loading secrets from files', () => {
   it.each([
     ['LIVE_SECRET_KEY', 'another-secret-key'],
     ['LIVE_CALLBACK_TOKEN', `${token},the-token-of-last-year`],
@@ -57,7 +57,7 @@ describe('secrets in files', () => {
     ])
   })
 
-  it('reports an empty or missing secret file once, and omits a nonexistent path because it may be the secret', () => {
+  it('reports an empty or missing secret file once, and does not print a nonexistent path in case it is the secret itself', () => {
     expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: writeSecret('\n') })).toEqual([expect.stringContaining('is empty')])
     expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: 'hunter2' })).toEqual([
       'LIVE_SECRET_KEY_FILE names a file that cannot be found (ENOENT)',
@@ -71,7 +71,7 @@ describe('secrets in files', () => {
   })
 })
 
-describe('setting values with unprocessed shell syntax', () => {
+describe('loading settings that contain unexpanded shell syntax', () => {
   it.each(['"', "'"])('removes surrounding %s quotes from every value', (quote) => {
     const plain = { ...env, PORT: '8080', DATA_DIR: directory, LIVE_CALLBACK_PATH_SECRET: '' }
     const quoted = Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, quote + value + quote]))
@@ -118,7 +118,7 @@ describe('setting values with unprocessed shell syntax', () => {
   })
 })
 
-describe('proxy settings', () => {
+describe('loading the proxy settings', () => {
   it('prefers the lower-case variables, and reads host:port as an HTTP proxy', () => {
     const variables = { https_proxy: 'lower.test:3128', HTTPS_PROXY: 'http://upper.test', NO_PROXY: '"a.test, b.test"' }
     expect(loadSettings({ ...env, ...variables }).proxy).toEqual({

@@ -31,7 +31,7 @@ const getError = (variables: Record<string, string | undefined>): SettingsError 
 const findInvalidVariables = (more: Record<string, string | undefined>): string[] =>
   getError({ ...env, ...more })?.problems.map(({ variable }) => variable) ?? []
 
-describe('settings', () => {
+describe('loading the settings', () => {
   it('allows webhooks to localhost in sandbox mode', () => {
     const { deliveryAllow } = loadSettings({ ...env, LIVE_BASE_URL: 'http://127.0.0.1:3001', SANDBOX: 'allow' })
     expect(deliveryAllow.hosts.has('localhost')).toBe(true)
@@ -173,7 +173,7 @@ describe('settings', () => {
     expect(loadSettings({ ...env, LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_UNSIGNED: 'allow' }).live.callbackTokens).toEqual([])
   })
 
-  it('accepts an OIDC issuer instead of API keys, if it has an audience and uses HTTPS or localhost', () => {
+  it('accepts an OIDC issuer instead of API keys if an audience is set and the issuer uses HTTPS or localhost', () => {
     const oidc = { API_KEYS_FILE: undefined, OIDC_ISSUER: 'https://id.example.org/', OIDC_AUDIENCE: 'room-ledger' }
     expect(loadSettings({ ...env, ...oidc }).oidc).toEqual({ issuer: 'https://id.example.org/', audience: 'room-ledger' })
     expect(findInvalidVariables({ ...oidc, OIDC_AUDIENCE: '' })).toEqual(['OIDC_AUDIENCE'])

@@ -11,7 +11,7 @@ const start: [Fact, number] = [created('anna'), 0]
 const end: [Fact, number] = [destroyed(), 1000]
 const after: [Fact, number] = [ownerChanged('anna', 'ben'), 2000]
 
-describe('changes after a room is destroyed', () => {
+describe("the check for changes after a room's destruction", () => {
   it.each<[string, [Fact, number][], boolean]>([
     ['no events after its destruction', [start, end], false],
     ['a change after its destruction', [start, end, after], true],

@@ -21,7 +21,7 @@ describe('buildBroadcasts', () => {
     )
   })
 
-  it('uses the recording time of the next RoomCreated event as recordedAt if the destroy callback was lost', () => {
+  it('sets recordedAt to the recording time of the next RoomCreated event if the destroy callback was lost', () => {
     const rows = buildBroadcasts('r', foldRoom([created('anna').at(0), created('ben').at(5_000)]))
     expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
   })

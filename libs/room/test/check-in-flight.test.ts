@@ -151,7 +151,7 @@ describe("statistics from the vendor's response to a destroy command", () => {
   it.each([
     ['before', 25],
     ['after', 600],
-  ])('are retained when a late destroy callback arrives (dated %s the reconciliation check)', (_, ms) => {
+  ])('are kept when a late destroy callback arrives with a timestamp %s the reconciliation check', (_, ms) => {
     expect(getStatistics([...asked, found])).toEqual({ statistics, statisticsSource: 'command' })
     expect(getStatistics([...asked, found, receivedFact(destroyed(), ms, 700)])).toEqual({ statistics, statisticsSource: 'command' })
   })

@@ -6,7 +6,7 @@ import { accepted, at, created, destroyed, fact, buildObservation, observed, own
 const receivedFact = (event: Parameters<typeof fact>[0], ms: number, recordedMs: number, id?: string) =>
   fact(event, ms, { recordedAt: at(recordedMs) }, id === undefined ? {} : { id })
 
-describe("reconciliation checks when the vendor's clock is behind", () => {
+describe("reconciliation, when the vendor's clock is behind", () => {
   const room = () => [
     receivedFact(created('anna', { roomName: 'a' }), 0, 10),
     receivedFact(observed(true, 'anna', { roomName: 'a' }), 10_000, 10_050),

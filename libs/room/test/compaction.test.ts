@@ -5,7 +5,7 @@ import { metadataSet } from './fixtures.js'
 const score = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const compactRoomOf = (length: number) => compactRoom(foldRoom(Array.from({ length }, (_, revision) => score(revision))))
 
-it('applies a slightly late event to a busy room with a long history without loading the full history', () => {
+it("applies a slightly late event to a busy room without loading the room's full history", () => {
   const room = compactRoomOf(1_200)
   expect(room.facts.length).toBeLessThan(100)
   expect(evolveRoom(room, [score(1_200, 115_550)]).life?.metadata).toEqual({ score: '1199' })

@@ -78,7 +78,7 @@ const confirmedBy = ownerChanged('anna', 'ben').at(1000, { operationId: 'op-1' }
 const recordedOutcome = (outcome: Outcome): RoomEvent => recorded(outcome, { source: 'command', recordedAt: at(500) })
 
 describe('decideOutcome', () => {
-  it("records the vendor's response and sets its causation ID to the request", () => {
+  it("records the vendor's response with the request's ID as its causation ID", () => {
     expect(decideOutcome(foldRoom([request]), 'outcome-1', outcomes.accepted)).toEqual([
       {
         id: 'outcome-1',

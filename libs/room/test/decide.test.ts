@@ -44,7 +44,7 @@ describe('attributing an event to an operation', () => {
     })
   })
 
-  it('stores the callback with its own event ID as the correlation ID if no operation matches', () => {
+  it("uses the event's own ID as the correlation ID if no operation matches", () => {
     const evidence = { command: 'c', receivedFrom: '10.0.0.1', bodySha256: 'hash', body: '{}' }
     const [event] = decideVendorEvent(foldRoom([]), callback(change, 2000, { callback: evidence, occurredAfter: at(1) }))
     expect(event?.metadata).toMatchObject({ $correlationId: 'callback at 2000', callback: evidence, occurredAfter: at(1) })
@@ -123,7 +123,7 @@ describe('attributing an event to an operation', () => {
   })
 })
 
-describe('an update whose fields arrive in separate callbacks', () => {
+describe('attributing an update whose fields arrive in separate callbacks', () => {
   const updateRequest = requested('RoomUpdateRequested', 'op-1', { roomName: 'x', category: [1] }, 0)
   const first = updated({ roomName: 'x' }).at(1000, { operationId: 'op-1' })
 
@@ -133,7 +133,7 @@ describe('an update whose fields arrive in separate callbacks', () => {
   it('does not attribute a callback that repeats an already confirmed field', () => {
     expect(getAttribution([updateRequest, first], callback(updated({ roomName: 'x' }), 2000))).toEqual(none)
   })
-  it('attributes a callback that repeats a confirmed field to another operation that requested the same value', () => {
+  it('attributes a callback with an already confirmed field to another operation if that operation requested the same value', () => {
     const other = requested('RoomUpdateRequested', 'op-2', { roomName: 'x' }, 500)
     expect(getAttribution([updateRequest, first, other], callback(updated({ roomName: 'x' }), 2000))).toEqual({
       operationId: 'op-2',
@@ -142,7 +142,7 @@ describe('an update whose fields arrive in separate callbacks', () => {
   })
 })
 
-describe('duplicate events', () => {
+describe('duplicate detection', () => {
   it('ignores an event that was already recorded, even if it now matches an operation', () => {
     const incoming = callback(change, 2000)
     const recorded = fact(change, 2000, {}, { id: incoming.id })
@@ -152,7 +152,7 @@ describe('duplicate events', () => {
     const life = [created('anna').at(0), fact(change, 2000, {}, { id: 'callback at 2000' }), destroyed().at(3000)]
     expect(decideVendorEvent(foldRoom([...life, created('anna').at(4000)]), callback(change, 2000))).toEqual([])
   })
-  it('stores a different event with the same timestamp', () => {
+  it('stores a different event even if it has the same timestamp', () => {
     expect(decideVendorEvent(foldRoom([fact(change, 2000, {}, { id: 'other' })]), callback(change, 2000))).toHaveLength(1)
   })
 })

@@ -206,7 +206,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     ],
     ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
   ])(
-    'confirms a command whose value is missing only if a later command could have overwritten it (the room has %s)',
+    'confirms a command whose requested value is not in the room only if a later command could have overwritten it (the room has %s)',
     (_, events, observation, unverified) => {
       const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
       expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
@@ -244,7 +244,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     ['RoomDestructionRequested', updated({ roomName: 'x' }), observedPresent, false],
     ['OwnerChangeRequested', ownerChanged('ben', 'eva'), observed(true, 'eva'), true],
   ] as const)(
-    'uses later events to tell whether a command with no response succeeded (request: %s, event: %j, check: %j, expected: %j)',
+    'uses later events to tell whether an unanswered command succeeded (request: %s, event: %j, check: %j, expected: %j)',
     (kind, reported, observation, proven) => {
       const [before, request] = acceptedOperationEvents(kind)
       const state = foldRoom([before!, request!, fact(reported, 20_000)])

@@ -54,7 +54,7 @@ describe('removing the expired broadcasts of a room', () => {
     )
   })
 
-  it('does not start a broadcast for a change that occurred between a removed broadcast and the next broadcast', () => {
+  it('does not start a new broadcast for a late change that is dated between a removed broadcast and the next one', () => {
     const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
     const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])
     expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2 }])

@@ -22,7 +22,7 @@ const changesIn = (facts: readonly RecordedFact[]) => historyOf(...facts).map(({
 const renamed = (roomName: string, ms: number) => updated({ roomName }).at(ms)
 const ownerChange = (from: string, to: string, ms: number) => ownerChanged(from, to).at(ms)
 
-describe('changes in the room history', () => {
+describe('the room history, when listing changes', () => {
   it('lists the initial owner and attributes when a room is created', () => {
     expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1)])).toEqual([
       [change('owner', null, 'ann'), change('roomName', null, 'A'), change('category', null, [1, 2])],
@@ -48,7 +48,7 @@ describe('changes in the room history', () => {
     ])
   })
 
-  it('shows administrators as a sorted list, and decides separately for each account whether a late change applies', () => {
+  it('shows administrators as a sorted list, and applies or ignores a late change separately for each account', () => {
     const facts = [
       created('ann').at(1),
       adminsChanged('delete', 'bob').at(9),
@@ -73,13 +73,13 @@ describe('changes in the room history', () => {
   })
 })
 
-describe('late events in the room history', () => {
+describe('the room history, given late events', () => {
   it('marks a change as not applied, without a previous value, if a newer value was already recorded', () => {
     const [, , late] = historyOf(created('ann', { roomName: 'A' }).at(1), renamed('C', 9), renamed('B', 5))
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
-  it('does not apply a late change if a newer event has set the field, even if that event did not change its value', () => {
+  it('does not apply a late change if a newer event has set the same field, even to its existing value', () => {
     expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
@@ -134,7 +134,7 @@ describe('late events in the room history', () => {
   })
 })
 
-describe('times in the room history', () => {
+describe('the room history, when determining event times', () => {
   it('uses the destruction time as the creation time if a room is destroyed and re-created in the same second', () => {
     const again = created('bob').at(5000, { timeSource: 'createTime' })
     const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)

@@ -39,7 +39,7 @@ const keysSorted = (_key: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     : value
 
-describe('historical queries on randomly generated events', () => {
+describe('a historical query on randomly generated events', () => {
   it('returns the same room and uncertain fields as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {

@@ -24,8 +24,8 @@ const listLives = (facts: readonly RecordedFact[]): number[] => readHistory(fact
 const permute = <T>(items: readonly T[]): T[][] =>
   items.length < 2 ? [[...items]] : items.flatMap((item, index) => permute(items.toSpliced(index, 1)).map((rest) => [item, ...rest]))
 
-describe('two destroy callbacks with no create callback in between', () => {
-  it('infers a second broadcast with its own statistics', () => {
+describe('a room that receives two destroy callbacks with no create callback in between', () => {
+  it('gets a second, inferred broadcast with its own statistics', () => {
     const room = foldRoom([...firstLife(), destroyedWithCoins(3 * hour, 50_000)])
     expect(room.life).toMatchObject({ life: 2, origin: 'observed', status: 'destroyed', createdAt: null, owner: null })
     expect(buildBroadcasts('r', room)).toMatchObject([
@@ -40,7 +40,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     ['missing an EventTime', 3 * hour, { timeSource: 'received' }, 1],
     ['dated with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
     ['found by a reconciliation check', 3 * hour, byCheck, 1],
-  ] as const)('counts the broadcasts correctly when the second destroy event is %s', (_, ms, metadata, lives) => {
+  ] as const)('has the correct number of broadcasts when the second destroy event is %s', (_, ms, metadata, lives) => {
     expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
   })
 
@@ -50,7 +50,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     expect(listLives([...first, ...destroys])).toEqual([1, 1, 1, 2, 2, 3])
   })
 
-  it('assigns the events in between to the second broadcast, in any arrival order', () => {
+  it('assigns the events between the two callbacks to the second broadcast, regardless of arrival order', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour), destroyed().at(3 * hour), created('cid').at(4 * hour)]
     for (const order of permute(facts)) {
       const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoomState)
@@ -59,7 +59,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     }
   })
 
-  it('stops reporting an update between the callbacks as an anomaly once the second callback arrives', () => {
+  it('no longer reports an update between the two callbacks as an anomaly once the second callback arrives', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
     const listKinds = (all: readonly RecordedFact[]): string[] =>
       findRoomAnomalies('r', foldRoom(all), { lateMs: minute })
@@ -69,7 +69,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     expect(listKinds([...facts, destroyed().at(3 * hour)])).toEqual([])
   })
 
-  it('excludes an event from the second broadcast if a later reconciliation check found no room', () => {
+  it('excludes an event from the second broadcast if a later reconciliation check found that the room did not exist', () => {
     const facts = [
       ...firstLife(),
       updated({ roomName: 'Stray' }).at(hour + 5),
@@ -79,7 +79,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     expect(listLives(facts)).toEqual([1, 1, 1, 1, 2])
   })
 
-  it('reports the status and the owner as unknown between the two callbacks', () => {
+  it('has an unknown status and owner for the period between the two callbacks', () => {
     const room = foldRoom([...firstLife(), destroyed().at(3 * hour)])
     const bounds = { after: at(hour), by: at(3 * hour) }
     const { state, uncertain } = getRoomStateAsOf(room, { at: at(2 * hour) })
@@ -91,7 +91,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     expect(findOwnerAt(room.facts, { at: at(2 * hour) }).is).toBe('perhaps-back')
   })
 
-  it('produces the same state if the room was compacted before the second callback', () => {
+  it('has the same state even if it was compacted before the second callback', () => {
     const strays = [updated({ roomName: 'Encore' }).at(2 * hour), metadataSet({ topic: 'jazz' }).at(2 * hour + minute)]
     const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, byCheck))
     const before = foldRoom([...firstLife(), ...strays, ...checks])

@@ -97,7 +97,7 @@ describe('the lower time bound (occurredAfter) of a change found by reconciliati
     expect(getLowerBounds({ info: { category: [2] } }, ...others).RoomUpdated).toBe(at(0))
     expect(getLowerBounds({ info: { roomName: 'c' } }, ...others).RoomUpdated).toBe(at(4000))
   })
-  it("is the earliest of the fields' lower bounds if several fields changed", () => {
+  it('is the earliest lower bound of any changed field if several fields changed', () => {
     expect(getLowerBounds({ info: { roomName: 'c', category: [2], notice: 'n' } }, renamed).RoomUpdated).toBe(at(0))
   })
   it('is omitted if the room was unknown', () => {
@@ -122,7 +122,7 @@ describe('a reconciliation check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
-  it('links its RoomUpdated and RoomObserved events to an update command that had no callback', () => {
+  it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
     const noticed = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([noticed, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
       owner: 'ben',

@@ -22,7 +22,7 @@ const presence = (seconds: number, account: string, cause: string) =>
 const check = (lastCheck: number) => ({ source: 'reconciliation', occurredAfter: at(lastCheck) })
 const life: LifeTimes = { startedAt: at(0), endedAt: at(3600) }
 
-describe('on-air periods', () => {
+describe('the calculation of on-air periods', () => {
   it('ends a period when the account leaves its seat or goes offline, or when the room is destroyed', () => {
     const events = [seats(10, { 0: 'anna', 1: 'ben', 2: 'eve' }), seats(100, { 1: null }), presence(200, 'eve', 'Leave')]
     expect(buildOnAirPeriods(life, events)).toEqual([
@@ -47,7 +47,7 @@ describe('on-air periods', () => {
     expect(buildOnAirPeriods(life, [...events, seats(40, { 1: 'anna' })])).toMatchObject([{ until: at(20) }, { seat: 1, since: at(40) }])
   })
 
-  it('ends a period up to 110 seconds before a lost heartbeat is reported, but never before the period began', () => {
+  it('backdates the end of a period by up to 110 seconds when a lost heartbeat is reported, but never to before its start', () => {
     const events = [
       seats(10, { 0: 'anna' }),
       presence(500, 'anna', 'HeartbeatInterrupt'),

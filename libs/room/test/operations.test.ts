@@ -28,7 +28,7 @@ const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 10)
 const change = attributedFact(ownerChanged('anna', 'ben'), 30)
 const confirmation = { eventId: change.id, source: 'callback', occurredAt: at(30), recordedAt: at(31), attribution: 'unique' }
 
-describe('the lifecycle of an operation', () => {
+describe('an operation', () => {
   it('initially contains only the details of the request', () => {
     expect(operationOf([request])).toEqual({
       operationId: 'op',
@@ -101,7 +101,7 @@ describe('the lifecycle of an operation', () => {
     expect({ status, vendor }).toEqual(expected)
   })
 
-  it('counts requested, accepted, and unresolved operations as open', () => {
+  it('is open while its status is requested, accepted, or unresolved', () => {
     const buildRequest = (id: string): RoomEvent => requested('OwnerChangeRequested', id, { newOwner: 'ben' }, 0)
     const state = foldRoom([
       buildRequest('op'),
@@ -151,7 +151,7 @@ describe('an update of several fields', () => {
 })
 
 describe('confirming create and destroy commands', () => {
-  it('waits for RoomObserved to confirm a create command, and lists unverified fields', () => {
+  it('confirms a create command only once RoomObserved is recorded, and lists the unverified fields', () => {
     const create = requested('RoomCreationRequested', 'op', { owner: 'anna', roomName: 'x', seatTemplate: 's', category: [1] }, 10)
     const drift = reconciled(updated({ roomName: 'x' }), 50)
     const check = reconciled(observed(true, 'anna', { roomName: 'x' }), 50)
@@ -196,12 +196,12 @@ describe('the statistics of a broadcast', () => {
   ])("come from the destroy command's response if the callback has none (response arrives %s the callback)", (_, events) => {
     expect(getStatistics([created('anna').at(0), destroy, ...events])).toEqual({ statistics, statisticsSource: 'command' })
   })
-  it('are absent if someone else destroyed the room or its ID was reused', () => {
+  it('are absent if someone else destroyed the room, or if the room ID has since been reused', () => {
     const nothing = { statistics: null, statisticsSource: null }
     expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(nothing)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, end, created('anna').at(40)])).toEqual(nothing)
   })
-  it('are added when the destroy callback arrives after a reconciliation check has already found the room gone', () => {
+  it('are added when the destroy callback arrives, even if reconciliation has already marked the room as destroyed', () => {
     const found = reconciled(destroyed(null), 30)
     const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
     const events = [created('anna').at(0), found, callback]

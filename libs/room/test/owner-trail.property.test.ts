@@ -112,7 +112,7 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('marks a change as late if and only if it was recorded after a newer one', () => {
+  it('marks a change as late if and only if it was recorded after a newer change', () => {
     fc.assert(
       fc.property(
         chain.chain((all) => fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length })),

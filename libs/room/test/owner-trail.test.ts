@@ -50,7 +50,7 @@ describe("a room's owner trail", () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('has two gaps if a late owner change matches neither the previous owner nor the next change', () => {
+  it('has two gaps if a late owner change is inconsistent with both the preceding and the following change', () => {
     const next = benToCarlaAt(20)
     const late = ownerChanged('dora', 'eva').at(15)
     const { gaps, continuous } = trailOf(annaAt(0), annaToBenAt(10), next, late)
@@ -146,7 +146,7 @@ describe('the owner trail of a room that is destroyed and re-created', () => {
   })
 })
 
-describe('owners found by reconciliation checks', () => {
+describe('the owner trail, when reconciliation finds an owner', () => {
   it("leaves the first owner's start time unknown for a newly discovered room", () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaToBenAt(20)))).toEqual([
       [1, null, 'anna', null, at(20), 'first', false],
@@ -163,7 +163,7 @@ describe('owners found by reconciliation checks', () => {
     expect(rows(trailOf(updated({ roomName: 'x' }).at(0), found))).toEqual([[1, null, 'ben', null, null, 'first', false]])
   })
 
-  it('adds no owner trail entry if the owner is unchanged', () => {
+  it('adds no entry if the owner is unchanged', () => {
     expect(trailOf(annaAt(0), reconciled(observed(true, 'anna'), 10)).items).toHaveLength(1)
   })
 
@@ -184,7 +184,7 @@ describe('owners found by reconciliation checks', () => {
     expect(gaps).toMatchObject([{ expected: 'anna', found: 'ben' }])
   })
 
-  it('replaces the change found by reconciliation with the reported change when the callback arrives late', () => {
+  it('replaces the inferred owner change with the reported one when the callback arrives late', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(10))
     expect(items.map(({ to, since, source, late }) => [to, since, source, late])).toEqual([
       ['anna', at(0), 'callback', false],
@@ -212,7 +212,7 @@ describe('owners found by reconciliation checks', () => {
     expect(continuous).toBe(false)
   })
 
-  it('adds an owner trail entry if a former owner owns the room again', () => {
+  it('adds an entry if a former owner owns the room again', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), reconciled(observed(true, 'anna'), 20))
     expect(rows(trail)[2]).toEqual([1, null, 'anna', null, null, 'gap', false])
     expect(trail.items[2]).toMatchObject({ sinceWithin: { after: at(10), by: at(20) } })

@@ -14,7 +14,7 @@ const request = (): RoomEvent => requested('OwnerChangeRequested', 'op', { newOw
 const roomCreated = (): RoomEvent => created('anna').at(0)
 const notFoundEvents = (): RoomEvent[] => [roomCreated(), request(), rejected(1)]
 
-describe('a "room not found" rejection for a known room', () => {
+describe('the handling of a "room not found" rejection for a known room', () => {
   it.each<[string, () => RoomEvent[], boolean]>([
     ['the rejection alone', notFoundEvents, true],
     ['the rejection and a later owner change', () => [...notFoundEvents(), ownerChanged('anna', 'eva').at(2000)], true],

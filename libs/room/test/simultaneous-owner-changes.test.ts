@@ -57,14 +57,14 @@ describe('owner changes in the same millisecond', () => {
     expect(new Set(buildTrails(ledger).map((trail) => JSON.stringify(trail)))).toEqual(new Set([JSON.stringify({ owners, gaps })]))
   })
 
-  it('are ordered without regard to the owner of the previous broadcast', () => {
+  it('are ordered independently of who owned the previous broadcast', () => {
     const unnamed = { type: 'RoomCreated', data: { roomId: 'r', info: {} } } as const
     const tied = [ownerChanged('dan', 'eve').at(10, {}, { id: 'a' }), ownerChanged('ann', 'bob').at(10, {}, { id: 'b' })]
     const { items } = readOwnerTrail([created('ann').at(0), fact(unnamed, 5), ...tied].map(trailEntry))
     expect(items.filter(({ life }) => life === 2).map(({ to }) => to)).toEqual(['dan', 'eve', 'ann', 'bob'])
   })
 
-  it('are ordered to end with the owner in the destroy callback, even if the room is re-created immediately', () => {
+  it('are ordered so that the last owner matches the destroy callback, even if the room is re-created immediately', () => {
     const ended = fact(destroyWithLastOwner('ann'), 1500)
     const waiting = created('zoe').at(1000, { timeSource: 'createTime' })
     for (const ids of [

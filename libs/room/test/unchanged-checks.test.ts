@@ -41,7 +41,7 @@ describe('a change that happened between two reconciliation checks', () => {
     expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
-  it('is matched to its late callback even if clock skew makes the callback appear older than the first check', () => {
+  it('is matched to its late callback even if clock skew dates the callback before the first check', () => {
     const found = check(createRoom(), { exists: false })
     expect(findUnreportedChanges(found)).toHaveLength(1)
     expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])

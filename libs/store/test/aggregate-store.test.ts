@@ -64,7 +64,7 @@ describe('a command run by AggregateStore', () => {
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
-  it("uses the other process's event, and reports nothing as appended, if another process wrote the same event ID", async () => {
+  it('reports no appended events, and uses the stored event, if another process has already written the same event ID', async () => {
     const store = createMemoryStore()
     const handler = createSumStore(
       withInterference(store, (stream, [mine]) =>
@@ -76,7 +76,7 @@ describe('a command run by AggregateStore', () => {
     expect(await handler.load('sum-1')).toMatchObject({ state: { total: 15 }, revision: 1 })
   })
 
-  it('serializes concurrent commands on one stream without conflicts or lost writes', async () => {
+  it('runs one at a time with other commands on the same stream, without conflicts or lost writes', async () => {
     const store = createMemoryStore()
     const handler = createSumStore(store, { maxAttempts: 1 })
     const handled = await Promise.all(Array.from({ length: 50 }, () => handler.handle('sum-1', addOne())))
@@ -114,7 +114,7 @@ describe("AggregateStore when the aggregate's code throws", () => {
     },
   )
 
-  it('rejects the command if updating the state throws after the append, but includes the events in the next load', async () => {
+  it('rejects the command if applying the appended events throws, but still includes those events in the next load', async () => {
     const failingEvolve = vi.fn<typeof evolve>(evolve).mockImplementationOnce(() => {
       throw bug
     })

@@ -26,7 +26,7 @@ it('never allows the same ID twice in a stream', () => {
   )
 })
 
-it('recognizes a retried append and returns its original revision, even if other events were appended since', () => {
+it('recognizes a retried append and returns its original revision, even if other events have been appended in the meantime', () => {
   fc.assert(
     fc.property(expectation, stream, events, stream, (expected, written, wanted, later) => {
       fc.pre(wanted.length > 0 && check(expected, written, wanted).kind === 'append')

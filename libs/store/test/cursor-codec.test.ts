@@ -18,7 +18,7 @@ describe('cursor encryption', () => {
   let other: CursorCipher
   beforeAll(async () => void ([one, other] = await Promise.all([createLedgerCipher(), createLedgerCipher()])))
 
-  it("is deterministic, and requires the same ledger's secret for decryption", async () => {
+  it("is deterministic, and only the same ledger's secret can decrypt a cursor", async () => {
     const id = randomUUID()
     const [first, second] = [await createLedgerCipher(id), await createLedgerCipher(id)]
     fc.assert(

@@ -28,7 +28,7 @@ afterAll(async () => {
   await Promise.all([environment.close(), receiver.close(), double?.close()])
 })
 
-it('only one of two instances delivers webhooks, and the other takes over within 10 s without losing events', async () => {
+it('only one of two instances delivers webhooks, and the other takes over without losing events', async () => {
   const { callback } = createChaosClients(environment)
   const roomId = `${environment.run}-followed`
   const receivedRevisions = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
@@ -51,7 +51,6 @@ it('only one of two instances delivers webhooks, and the other takes over within
   expect(hasAttempts.toSorted()).toEqual([false, true])
   await instances[hasAttempts.indexOf(true)]!.kill()
   await sendCallbacks(20)
-  // `eventually` waits up to two minutes.
   await eventually(() => new Set(receivedRevisions()).size === 40)
   expect([...new Set(receivedRevisions())]).toEqual(Array.from({ length: 40 }, (_, revision) => revision))
 })

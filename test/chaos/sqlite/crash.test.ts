@@ -9,7 +9,7 @@ const { maxUptimeMs, testTimeoutMs, ...size } = sized({
 const kills = numberFromEnv('CRASH_KILLS', size.kills)
 
 it(
-  `the ledger has each acknowledged event once and matches the vendor's state after ${kills} crashes under load (CHAOS_SEED=${seed})`,
+  `the ledger contains each acknowledged event once and matches the vendor after ${kills} crashes under load (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runCrashScenario({ seed, kills, maxUptimeMs })
     console.log(`crash, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

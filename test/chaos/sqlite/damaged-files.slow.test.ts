@@ -52,7 +52,7 @@ describe('a service that starts with damaged files', () => {
     await writeFile(file, bytes)
   }
 
-  it('exits with an error naming the setting, the file, and the fix when the event store has a flipped bit', async () => {
+  it('exits if the event store has a flipped bit, with an error that names the setting, the file, and the fix', async () => {
     await createLedger()
     await flipBit('room-ledger.db')
     const program = start()

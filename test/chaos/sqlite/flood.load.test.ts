@@ -5,7 +5,7 @@ import { isFull, numberFromEnv } from '../../support/chaos/size.js'
 if (isFull) {
   const minutes = numberFromEnv('FLOOD_MINUTES', 5)
   it(
-    `the service keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
+    `the service keeps its memory use stable and stores exactly the accepted callbacks at twice the maximum load for ${minutes} minutes`,
     async () => {
       const { violations, figures, p99, slope } = await runFloodScenario({ seconds: minutes * 60, measureSeconds: 10, rateMultiplier: 2 })
       console.log(`flood, ${minutes} minutes:`, figures)

@@ -33,7 +33,7 @@ describe('the access log', () => {
   }
   const get = (url: string) => (requestId: string) => world.api('get', url).set('X-Request-Id', requestId)
 
-  it('records the requester, call, filter, time, and request ID of an audit request in a separate stream', async () => {
+  it('records an audit request in a separate stream, with its requester, call, filter, time, and request ID', async () => {
     const { requestId, status, events } = await recordsOf((id) => get(`${path}?limit=3`)(id).set('On-Behalf-Of', 'Erika M.'))
     expect(status).toBe(200)
     expect(events).toEqual([
@@ -160,7 +160,7 @@ describe('the access log', () => {
     expect([status, events.map(({ data }) => data['status'])]).toEqual([expected, [method === 'get' ? expected : undefined]])
   })
 
-  it('logs a request whose credential lacks the scope, but not one with a missing or invalid credential', async () => {
+  it('records a request whose credential lacks the required scope, but not a request with a missing or invalid credential', async () => {
     const anonymous = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id))
     const wrong = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'))
     const reader = await recordsOf((id) => world.reader('get', path).set('X-Request-Id', id))
@@ -201,7 +201,7 @@ describe('the access log', () => {
     expect(items[0]).toMatchObject({ cut: true })
   })
 
-  it('records an admin action with its room ID, without adding anything to the room or its feed', async () => {
+  it('records an admin action with its room ID, but adds no event to the room or its feed', async () => {
     await steps.create('looked-into').set('Prefer', 'wait=10').expect(200)
     // The first reconciliation check records the fields that no callback reports.
     await steps.reconcile('looked-into').expect(200)
@@ -250,8 +250,8 @@ describe('the access log', () => {
 
 // The tests cannot make a real server unavailable.
 if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
-  describe('while the store rejects writes', () => {
-    it('makes admin requests fail with 503 until the store recovers, without calling the vendor or returning data', async () => {
+  describe('the service, while the store rejects writes', () => {
+    it('responds to admin requests with 503 until the store recovers, and does not call the vendor or return data', async () => {
       const world = await createWorld()
       const steps = stepsIn(world)
       try {

@@ -78,7 +78,7 @@ describe('the anomalies endpoint', () => {
   })
   afterAll(() => world.close())
 
-  it('reports a gap with the owner changes before and after it, and flags a change by an account that is new to the room', async () => {
+  it('reports a gap together with the surrounding owner changes, and flags a change made by an account that is new to the room', async () => {
     const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
     const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
@@ -122,7 +122,7 @@ describe('the anomalies endpoint', () => {
     expect(items[0]!.occurredAt < iso(3_900_000)).toBe(true)
   })
 
-  it('reports an operation that no callback confirmed, with its request and the reconciliation result', async () => {
+  it('reports an operation that no callback confirmed, and includes its request and the reconciliation result', async () => {
     const { items } = await ask('roomId=odd-unconfirmed&kind=confirmed-by-reconciliation')
     expect(items).toMatchObject([{ operation: 'create-room', requestedBy: { kind: 'apiKey', id: 'all' } }])
     const stream = await world.store.events('room-odd-unconfirmed')

@@ -26,7 +26,7 @@ describe('reading an event by ID', () => {
     await world.api('get', `/v1/rooms/kept?minPosition=${answer.body.position}`).expect(200)
   })
 
-  it('finds every event in a log with checkpoints between the events', async () => {
+  it('finds every event, even when the log has checkpoints between the events', async () => {
     for (let n = 0; n < 12; n += 1) {
       await world.api('get', `/v1/audit/access-log?limit=${n + 1}`).expect(200)
     }

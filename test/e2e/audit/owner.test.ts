@@ -116,7 +116,7 @@ describe('the owner lookup', () => {
     [200, undefined, ['UTC', 'GMT', 'Europe/Berlin', 'asia/shanghai', 'Etc/GMT-8', '+08:00', '-0530', 'CET']],
     // Each of these names has several meanings, but Node silently picks one: CST is US Central, IST is India, and BST is Bangladesh.
     [400, [expect.stringContaining('Asia/Shanghai')], ['CST', 'IST', 'BST', 'EST', 'PST', 'ast', 'Mars', '+25:00', '']],
-  ])('returns %i and the validation error %j for each of the time zones %j', async (status, problem, zones) => {
+  ])('responds with status %i and the validation error %j when the time zone is one of %j', async (status, problem, zones) => {
     for (const zone of zones) {
       for (const path of ['owner', 'report']) {
         const answer = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })

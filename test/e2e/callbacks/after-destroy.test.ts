@@ -20,7 +20,7 @@ describe('the service, when a room may have been destroyed', () => {
       RoomInfo: { RoomId: roomId, RoomName: 'Late' },
     })
 
-  it('checks the room after an event dated later than its destruction, and retries after a restart if the vendor was unavailable', async () => {
+  it('checks the room if an event is dated after its destruction, and retries after a restart if the vendor was unavailable', async () => {
     await steps.prepare('destroy-room', 'ended')
     expect((await steps.destroy('ended').set('Prefer', 'wait=10')).status).toBe(200)
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
@@ -94,7 +94,7 @@ describe('the service, when a room may have been destroyed', () => {
       { status: 'destroyed', owner: 'anna' },
     ],
   ])(
-    "applies %s that is reported right after a reconciliation check, even if the vendor's clock is behind the service's",
+    "applies %s even if it is reported right after a reconciliation check and the vendor's clock is behind",
     async (_, action, command, fields, end) => {
       const roomId = `behind-${action}`
       await steps.faults({ drop: 1 })

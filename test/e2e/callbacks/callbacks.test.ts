@@ -150,7 +150,7 @@ describe('the callback endpoint', () => {
       await refused(world.callback(valid, { query: { RequestTime: old, Sign: signCallback(token, old) } }), 401)
     })
 
-    it('rejects a missing Sign or SdkAppid, and a parameter that is repeated in different letter case', async () => {
+    it('rejects a missing Sign or SdkAppid, and a parameter that appears twice with different capitalization', async () => {
       const post = (query: string) => world.anonymous.post(`/callbacks/live?${query}`).send(valid)
       await refused(post('SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom'), 401)
       await refused(post('CallbackCommand=Live.CallbackAfterCreateRoom'), 403)
@@ -164,7 +164,7 @@ describe('the callback endpoint', () => {
     })
   })
 
-  it('accepts parameter names in any letter case and any content type', async () => {
+  it('accepts any content type, and treats parameter names as case-insensitive', async () => {
     const requestTime = String(Math.floor(Date.now() / 1000))
     const query = new URLSearchParams({
       SDKAPPID: '1400000000',

@@ -43,20 +43,23 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     ['an hour ahead', hour],
     ['the year 9999', Date.UTC(9999, 11, 31) - Date.now()],
     ['only just believed', 55_000],
-  ])('corrects a false future-dated event in one reconciliation check, and stores nothing in the next (%s)', async (name, ahead) => {
-    const roomId = `times-look ${name}`
-    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-    await changed(roomId, Date.now() + ahead, 'anna', 'eve')
-    await renamed(roomId, Date.now() + ahead, 'Wrong')
-    expect((await steps.room(roomId)).owner).toBe('eve')
-    await steps.reconcile(roomId).expect(200)
-    expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
-    const { revision } = await steps.room(roomId)
-    for (let i = 0; i < 3; i += 1) {
+  ])(
+    'corrects an incorrect future-dated event in one reconciliation check, and stores nothing in later checks (%s)',
+    async (name, ahead) => {
+      const roomId = `times-look ${name}`
+      await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+      await changed(roomId, Date.now() + ahead, 'anna', 'eve')
+      await renamed(roomId, Date.now() + ahead, 'Wrong')
+      expect((await steps.room(roomId)).owner).toBe('eve')
       await steps.reconcile(roomId).expect(200)
-    }
-    expect((await steps.room(roomId)).revision).toBe(revision)
-  })
+      expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
+      const { revision } = await steps.room(roomId)
+      for (let i = 0; i < 3; i += 1) {
+        await steps.reconcile(roomId).expect(200)
+      }
+      expect((await steps.room(roomId)).revision).toBe(revision)
+    },
+  )
 
   it('eventually applies a real owner change after reconciliation has corrected a future-dated change', async () => {
     const roomId = 'times-behind'
@@ -82,7 +85,7 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     ['of 0', () => 0, 'received'],
     ['in the past century', () => Date.UTC(1999, 0, 1), 'received'],
     ['beyond all years', () => 9e15, 'received'],
-  ])('does not infer an earlier broadcast from an owner change with a timestamp %s', async (name, time, timeSource) => {
+  ])('does not infer an earlier broadcast from an owner change that has a timestamp %s', async (name, time, timeSource) => {
     const roomId = `times-life ${name}`
     await created(roomId, Date.now() - 60_000)
     await changed(roomId, time(), 'anna', 'ben')

@@ -23,7 +23,7 @@ describe('a repeated callback', () => {
     ...more,
   })
 
-  it('is ignored for every callback type after a restart, after the room is destroyed, and after it is re-created', async () => {
+  it('is ignored, whatever its type, even after a restart or after the room is destroyed or re-created', async () => {
     const roomId = room('late')
     const at = Date.now() - 60_000
     const told = [

@@ -25,7 +25,7 @@ describe('the detection of missing callbacks', () => {
   }
   const until = (...wanted: unknown[]) => eventually(said, (now) => JSON.stringify(now) === JSON.stringify(wanted))
 
-  it('does not warn about changes that the vendor never sends callbacks for', async () => {
+  it('does not warn about changes for which the vendor never sends callbacks', async () => {
     const { body } = await steps.update('heard', { notice: 'Hello' })
     expect(await steps.ended(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
     expect(await said()).toEqual(['0', false, 'connected'])

@@ -62,7 +62,7 @@ describe('a repeated callback that is serialized differently', () => {
     expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
   })
 
-  it('is ignored even if its timestamp was too far in the future on first delivery and is now valid', async () => {
+  it('is ignored even if its timestamp was too far in the future at first but has since become plausible', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() })
     onTestFinished(() => void vi.useRealTimers())
     const RoomId = room('ahead')

@@ -46,7 +46,7 @@ describe('the service, while running an operation', () => {
     await line.close()
   })
 
-  it.each(commandKinds)('stores the %s request, but no outcome, before the vendor receives the call', async (kind) => {
+  it.each(commandKinds)('stores the %s request before the vendor receives the call, and stores no outcome at that point', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
     let found: string[] = []
@@ -121,7 +121,7 @@ describe('the service, while running an operation', () => {
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
   })
 
-  it('confirms an unanswered destroy request without retrying it once the vendor reports that the room is missing (100004)', async () => {
+  it('confirms an unanswered destroy request once the vendor reports that the room is missing (100004), and does not retry it', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })

@@ -78,7 +78,7 @@ describe('an Idempotency-Key', () => {
     }
   })
 
-  it('causes a 422 without side effects when reused after a restart with a different body, reason, room, or command', async () => {
+  it('causes a 422 and has no side effects if it is reused after a restart with a different body, reason, room, or command', async () => {
     const [one, other] = [room('body'), room('body-2')]
     for (const roomId of [one, other]) {
       await steps.prepare('update-room', roomId)
@@ -122,7 +122,7 @@ describe('an Idempotency-Key', () => {
     expect(theirs.body.operationId).not.toBe(mine.body.operationId)
   })
 
-  it('causes a 422 when reused with a different or missing On-Behalf-Of user, and only the first request is stored', async () => {
+  it('causes a 422 if it is reused with a different or missing On-Behalf-Of user, and the second request is not stored', async () => {
     const roomId = room('person')
     await steps.prepare('change-owner', roomId)
     const give = (onBehalfOf?: string) => {

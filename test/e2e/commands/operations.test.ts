@@ -76,7 +76,7 @@ describe('the service, when determining the outcome of an operation', () => {
     expect((await send()).status).toBe(200)
   })
 
-  it('confirms an operation by its callback even if the response is lost', async () => {
+  it("uses the callback to confirm an operation even if the vendor's response is lost", async () => {
     await steps.prepare('change-owner', 'lost-told')
     await steps.faults({ acceptThenTimeout: 1, commands: writes })
     const answer = await steps.giveTo('lost-told', 'ben').set('Prefer', 'wait=10')
@@ -135,7 +135,7 @@ describe('the service, when determining the outcome of an operation', () => {
     [60010, 'destroy-room', 502, 'vendor-configuration'],
     [70001, 'change-owner', 502, 'vendor-configuration'],
     [100007, 'create-room', 502, 'vendor-configuration'],
-  ] as const)('maps the vendor code %i on %s to %i %s', async (code, kind, status, type) => {
+  ] as const)('maps the vendor code %i for the command %s to the response %i %s', async (code, kind, status, type) => {
     const roomId = `refused-${code}`
     await steps.prepare(kind, roomId)
     await steps.faults({ failWith: code, commands: writes })

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually } from '../../support/world.js'
 
-it("the service responds to a waiting command request with the operation's current status at shutdown", async () => {
+it("the service responds to a waiting client with the operation's current status when it shuts down", async () => {
   const world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '60000' })
   onTestFinished(() => world.close())
   const steps = stepsIn(world)

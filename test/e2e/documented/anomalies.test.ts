@@ -65,7 +65,7 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       expect(JSON.parse(await run(['-c', lines]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
     })
 
-    it('has a command that reads the access log and lists its own previous request first', async () => {
+    it("has a command that reads the access log, where the command's previous request is listed first", async () => {
       const lines = await codeOf('docs/reference/audit-http.md', 'access-log')
       await run(['-c', lines])
       const [first] = (await run(['-c', lines])).split('\n')

@@ -51,7 +51,7 @@ needing(['curl'], 'the pay statement guide', () => {
       ])
     })
 
-    it("has a command that assigns a broadcast's gift coins and its time after midnight on November 30 to December", async () => {
+    it("has a command that counts a broadcast's gift coins, and its time after the end of November 30, toward December", async () => {
       const december = await download('statement.csv', (command) =>
         command.replace('from=2026-11-01&to=2026-12-01', 'from=2026-12-01&to=2026-12-02'),
       )

@@ -189,7 +189,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(sql))).toEqual(inOrder(expected))
   })
 
-  it("the views match the API's broadcast start and end times, and its end reason for the latest broadcast", () => {
+  it('the views return the same broadcast start and end times as the API, and the same end reason for the latest broadcast', () => {
     expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
       inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
     )
@@ -280,7 +280,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
-  it('the views match the API on the periods in which an account is known to have been on air', () => {
+  it('the views return the same confirmed on-air periods as the API', () => {
     const rows = query(`SELECT room, life, account, seat, ${ms('since')}, ${ms('until')}, ended_by FROM on_air WHERE since < until`)
     const expected = onAirPeriods.flatMap(({ roomId, life, seat, endedBy, ...period }) => {
       const { account, from, to } = getKnownOnAirInterval({ seat, endedBy, ...period })

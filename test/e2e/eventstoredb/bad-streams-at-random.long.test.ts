@@ -45,7 +45,7 @@ const readResponses = (server: SharedServer, roomId: string) =>
   ])
 
 it(
-  `random damage to streams affects only the rooms of those streams, and each room is reported (CHAOS_SEED=${seed})`,
+  `random damage to streams affects only the corresponding rooms, and each affected room is reported (CHAOS_SEED=${seed})`,
   { timeout: 400_000 },
   async () => {
     const random = createSeededRandom(seed)

@@ -52,7 +52,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   const doctorLinesAbout = async (text: string): Promise<string[]> =>
     (await server.runCommand('doctor')).stdout.split('\n').filter((line) => line.includes(text))
 
-  it("replaces projections that failed on another program's event before the upgrade", async () => {
+  it("replaces projections that had faulted on another program's event before the service was upgraded", async () => {
     await expectProjectionsToCatchUp()
     await expectOtherRoomsToWork()
     await server.expectProblems('type-9', ['foreign-events'])
@@ -83,7 +83,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     },
   )
 
-  it("skips other programs' events in audited streams other than room streams, and still writes valid exports", async () => {
+  it('skips events that other programs wrote to audited non-room streams, and still produces valid exports', async () => {
     await server.admin.appendToStream('auditAccess', jsonEvent({ type: 'AuditAccessed', data: {} }))
     await server.admin.appendToStream('callbackQuarantine-x', jsonEvent({ type: 'CallbackQuarantined', data: {} }))
     await server.get('/v1/audit/access-log?by=all')
@@ -215,27 +215,30 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   it.each([
     ['maxCount', { maxCount: 1 }, 'limited'],
     ['truncateBefore', { truncateBefore: 2 }, 'truncated'],
-  ])('reports a %s setting immediately, and does not store duplicates of the callbacks that it hides', async (roomId, metadata, kind) => {
-    const callbacks = [
-      await server.create(roomId),
-      await server.changeOwner(roomId, 'anna', 'ben'),
-      await server.changeOwner(roomId, 'ben', 'carla'),
-    ]
-    await server.expectOwner(roomId, 'carla')
+  ])(
+    'reports a %s setting immediately, and does not store duplicates of callbacks that the setting hides',
+    async (roomId, metadata, kind) => {
+      const callbacks = [
+        await server.create(roomId),
+        await server.changeOwner(roomId, 'anna', 'ben'),
+        await server.changeOwner(roomId, 'ben', 'carla'),
+      ]
+      await server.expectOwner(roomId, 'carla')
 
-    await server.admin.setStreamMetadata(`room-${roomId}`, metadata)
+      await server.admin.setStreamMetadata(`room-${roomId}`, metadata)
 
-    await server.expectProblems(roomId, [kind])
-    const { items } = await server.get('/v1/audit/anomalies?kind=events-missing')
-    expect(items).toContainEqual(expect.objectContaining({ roomId, missing: 2 }))
-    await server.restartEmpty()
-    for (const callback of callbacks) {
-      await server.world.callback(callback).expect(200)
-    }
-    expect(await countInLog(`room-${roomId}`)).toBe(3)
-    await server.changeOwner(roomId, 'carla', 'dora')
-    await server.expectOwner(roomId, 'dora')
-  })
+      await server.expectProblems(roomId, [kind])
+      const { items } = await server.get('/v1/audit/anomalies?kind=events-missing')
+      expect(items).toContainEqual(expect.objectContaining({ roomId, missing: 2 }))
+      await server.restartEmpty()
+      for (const callback of callbacks) {
+        await server.world.callback(callback).expect(200)
+      }
+      expect(await countInLog(`room-${roomId}`)).toBe(3)
+      await server.changeOwner(roomId, 'carla', 'dora')
+      await server.expectOwner(roomId, 'dora')
+    },
+  )
 
   it('removes a room from lists once $maxAge has expired its events', async () => {
     await server.create('aged')
@@ -299,7 +302,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     expect((await server.world.anonymous.get('/health/ready').expect(200)).body.directory).toBeUndefined()
   })
 
-  it('reports the stream and position at which updates to the Merkle tree are stuck, until they succeed', async () => {
+  it('reports the stream and position at which the Merkle tree is stuck, until it can be updated again', async () => {
     using db = new DatabaseSync(getReadModelFilePath(server.world.folder, 'audit'), { timeout: 5_000 })
     await server.waitForReadModels()
     db.exec(`CREATE TRIGGER fail BEFORE UPDATE ON tree BEGIN SELECT RAISE(ABORT, 'The disk is broken'); END`)

@@ -99,7 +99,7 @@ describe('an EventStoreDB scavenge', () => {
     expect(await eventually(audit.readiness, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
   })
 
-  it('does not exclude recent events from the export, even if no checkpoint covers them yet', async () => {
+  it('does not cause recent events to be left out of the export, even if no checkpoint covers them yet', async () => {
     const { steps, audit, scavengeAfter } = await setUp(async () => undefined)
     await steps.create('recent').set('Prefer', 'wait=10').expect(200)
 
@@ -119,7 +119,7 @@ describe('an EventStoreDB scavenge', () => {
     expect(await audit.verify()).toMatchObject({ code: 0 })
   })
 
-  it.each(['sqlite', 'eventstoredb'])('blocks a migration to %s only until the loss is acknowledged', async (engine) => {
+  it.each(['sqlite', 'eventstoredb'])('blocks a migration to %s until the data loss is acknowledged', async (engine) => {
     const { world, steps, audit, restartWithEmptyCache } = await setUp(limitToTwo)
     const server = await startDouble()
     onTestFinished(() => server.close())

@@ -171,7 +171,7 @@ describe('the events in the feed', () => {
     expect(events.filter((event) => 'notbefore' in event && event['timesource'] !== 'observed')).toEqual([])
   })
 
-  it('have a schema for each known type, and the schema URL of an unknown type or version returns 404', async () => {
+  it('have a schema for each known type, but not for an unknown type or version (404)', async () => {
     for (const path of ['/schemas/Nothing/1', '/schemas/OwnerChanged/2', '/schemas/__proto__/1']) {
       const { status, body, headers } = await world.anonymous.get(path)
       expect([status, body.type, headers['content-type']]).toEqual([
@@ -184,7 +184,7 @@ describe('the events in the feed', () => {
     expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual([...roomEventTypes, ...onAirEventTypes].toSorted())
   })
 
-  it('use PUBLIC_URL in their schema URLs, as do the schema list and the OpenAPI and AsyncAPI documents', async () => {
+  it('use PUBLIC_URL in their schema URLs, consistent with the schema list and the OpenAPI and AsyncAPI documents', async () => {
     await world.restart({ PUBLIC_URL: 'https://ledger.test/rooms/' })
     const { body: page } = await world.api('get', '/v1/events?limit=1').expect(200)
     const { body: schemas } = await world.anonymous.get('/schemas').expect(200)

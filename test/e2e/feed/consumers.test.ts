@@ -65,7 +65,7 @@ describe('the API for named consumers', () => {
     expect((await find('depot')).body).toMatchObject({ position: second.cursor, lag: 0, oldestWaiting: null })
   })
 
-  it('returns only the selected event types, and lets the consumer acknowledge past the events that were filtered out', async () => {
+  it('returns only the selected event types, and lets an acknowledgment move the cursor past filtered-out events', async () => {
     const before = await lastCursor()
     await put('rejections', { from: before, types: ['RequestRejected', 'RoomCreated', 'RequestRejected'] }).expect(201)
     await twoEvents('consumed-3')
@@ -178,7 +178,7 @@ describe('the API for named consumers', () => {
     expect(metrics).toMatch(/^room_ledger_feed_streams 0$/m)
   })
 
-  it('does not publish consumer registrations or acknowledgments to the feed, or count them as lag', async () => {
+  it('does not publish consumer registrations or acknowledgments to the feed, and does not count them as lag', async () => {
     const before = await lastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)

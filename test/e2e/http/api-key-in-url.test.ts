@@ -16,7 +16,7 @@ describe('an API key in the event stream URL', () => {
   afterAll(() => world.close())
   const stream = (key = world.secret) => `${world.url}/v1/events/stream?access_token=${key}`
 
-  it('starts the stream when allowed, with headers that forbid caching and referrers', async () => {
+  it('opens the stream if the feature is enabled, and the response forbids caching and referrers', async () => {
     const { status, headers, text } = await begin(stream())
     expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
     expect(headers.get('cache-control')).toMatch(/\bno-store\b/)
@@ -24,12 +24,12 @@ describe('an API key in the event stream URL', () => {
     expect(text).toMatch(/^retry: /)
   })
 
-  it('responds to HEAD with headers only', async () => {
+  it('authenticates a HEAD request, which returns only headers', async () => {
     const { status, headers } = await fetch(stream(), { method: 'HEAD', signal: AbortSignal.timeout(5_000) })
     expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
   })
 
-  it('still rejects a wrong key, two keys, and invalid parameters', async () => {
+  it('is rejected if it is wrong, is sent with a second key, or is combined with invalid parameters', async () => {
     const wrong = await begin(stream('hidden-guess'))
     const two = await begin(stream(), { Authorization: `Bearer ${world.secret}` })
     const odd = await begin(`${stream()}&types=Nothing`)
@@ -41,7 +41,7 @@ describe('an API key in the event stream URL', () => {
     }
   })
 
-  it.each(['/v1/events', '/v1/rooms', '/v1/operations'])('is rejected by %s', async (path) => {
+  it.each(['/v1/events', '/v1/rooms', '/v1/operations'])('is rejected on the route %s', async (path) => {
     const answer = await world.anonymous.get(`${path}?access_token=${world.secret}`)
     expect([answer.status, answer.text.includes(world.secret)]).toEqual([401, false])
     await world.api('get', `${path}?access_token=${world.secret}`).expect(400)

@@ -37,7 +37,7 @@ describe('the API, given input that real clients send', () => {
     expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   })
 
-  it('returns the request events listed in "types" even if "include" is omitted', async () => {
+  it('returns command request events if "types" lists them, even without the "include" parameter', async () => {
     const { body } = await get('/v1/rooms/written/history?types=RoomCreationRequested,RoomCreated').expect(200)
     expect(body.items.map(({ type }: { type: string }) => type)).toEqual(['RoomCreationRequested', 'RoomCreated'])
   })

@@ -11,7 +11,7 @@ describe('a command endpoint', () => {
   })
   afterAll(() => world.close())
 
-  it('returns 200 when the client waits for a slow callback, and 202 immediately when it does not wait', async () => {
+  it('returns 200 if the client waits for a slow callback, and returns 202 immediately if the client does not wait', async () => {
     await steps.prepare('change-owner', 'wait')
     await steps.faults({ delayMs: 1500 })
     const waited = await steps.giveTo('wait', 'ben').set('Prefer', 'respond-async, wait=10')

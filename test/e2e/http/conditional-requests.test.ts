@@ -45,7 +45,7 @@ describe('the API, given conditional and Prefer headers', () => {
     expect(await list(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
   })
 
-  it('changes the ETag while operations are pending, so that clients do not miss them because of a 304', async () => {
+  it('changes the ETag while operations are pending, so that a 304 response does not hide them from clients', async () => {
     await steps.prepare('change-owner', 'open')
     const idle = await etagOf('open')
     expect(idle).toMatch(/^"\d+"$/)

@@ -97,7 +97,7 @@ describe('the protection against credential guessing', () => {
     await guess(102).expect(429)
   })
 
-  it('keeps serving public routes and returning 401 for missing credentials after too many failed attempts', async () => {
+  it('keeps serving public routes after too many failed attempts, and still returns 401 for missing credentials', async () => {
     await guesses(31)
     await world.anonymous.get('/v1/rooms').expect(401)
     await world.anonymous.get('/health/live').expect(200)
@@ -162,7 +162,7 @@ describe('the protection against credential guessing', () => {
     await guess(101, '/docs').expect(429)
   })
 
-  it('lets a key with the scope metrics:read read only the metrics', async () => {
+  it('limits a key with the metrics:read scope to the metrics endpoint', async () => {
     const file = await writeKeysFile(world.folder, { prometheus: ['metrics:read'], admin: ['admin'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'metrics:read' })
     const get = (path: string, key: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)

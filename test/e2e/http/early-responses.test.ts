@@ -33,7 +33,7 @@ describe('the server, when it rejects a request before reading the body', () => 
     expect(client.text().match(/HTTP\/1\.1 \d/g)).toHaveLength(1)
   })
 
-  it('delivers a complete 401 for 256 KB of JSON without a credential, and does not parse the body', async () => {
+  it('sends a complete 401 response to an unauthenticated request with 256 KB of JSON, and does not parse the body', async () => {
     // The body has a duplicate key, so parsing it would lead to a 400.
     const body = `{"a":1,"a":"${'x'.repeat(256_000)}"}`
     const { status, body: answer } = await sendRaw(world.url, post(`Content-Length: ${body.length}`, 'Connection: close') + body)

@@ -19,7 +19,7 @@ describe('room-ledger/client', () => {
   })
   afterAll(() => world.close())
 
-  it('has one method for each OpenAPI operation, and no helper method has a conflicting name', () => {
+  it('has one method for each OpenAPI operation, and no helper methods whose names conflict with those methods', () => {
     const operationIds = Object.values(document.paths).flatMap((path) => Object.values(path).map(({ operationId }) => operationId))
 
     expect(Object.keys(ledger).toSorted()).toEqual([...operationIds, 'followEvents', 'http', 'pages', 'paginate'].toSorted())

@@ -55,7 +55,7 @@ describe('the server, given pipelined HTTP requests', () => {
   })
 
   it.each(['/openapi.json', '/metrics', '/v1/rooms?limit=500'])(
-    'does not block other clients or exhaust memory when 16 connections each request %s 1,500 times without reading',
+    'does not block other clients or exhaust memory when 16 connections each request %s 1,500 times and never read the responses',
     async (path) => {
       const before = process.memoryUsage().rss
       const sockets = await Promise.all(Array.from({ length: 16 }, () => openSocket(world.url)))

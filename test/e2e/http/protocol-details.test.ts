@@ -85,7 +85,7 @@ describe('the HTTP API', () => {
     expect((await world.api('get', `/v1/audit/export?format=csv&account=${named}`).expect(200)).text).toContain(roomId)
   })
 
-  it('resumes a stream from the lastEventId parameter, unless the header is also present', async () => {
+  it('resumes a stream from the lastEventId parameter, unless the Last-Event-ID header is also present', async () => {
     const first = (await world.api('get', '/v1/events?limit=1').expect(200)).body.cursor
     const second = (await world.api('get', '/v1/events?limit=2').expect(200)).body.cursor
     const begins = async (query: string, headers: Record<string, string> = {}) => {

@@ -32,7 +32,7 @@ describe('the quota check for API keys', () => {
     socket.pause()
   }
 
-  it('responds with 429 and the limit when a key has too many unread exports, without affecting other keys', async () => {
+  it('responds with 429 and states the limit when a key has too many unread exports, without affecting other keys', async () => {
     for (let n = 0; n < 3; n += 1) {
       await neverReads('greedy', '/v1/audit/export')
     }
@@ -53,7 +53,7 @@ describe('the quota check for API keys', () => {
     )
   })
 
-  it('responds with 429 and the limit when a key has too many consumers, without affecting other keys', async () => {
+  it('responds with 429 and states the limit when a key has too many consumers, without affecting other keys', async () => {
     const put = (key: string, name: string) =>
       world.anonymous.put(`/v1/consumers/${name}`).set('Authorization', `Bearer ${key}`).send({ from: 'now' })
     for (let n = 0; n < 100; n += 1) {

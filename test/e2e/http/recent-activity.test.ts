@@ -48,7 +48,7 @@ describe('the API for recent activity', () => {
     expect(await get('/v1/audit/anomalies/open?routine=false')).toEqual({ open: open - 1 })
   })
 
-  it('shows the room ID of a recent callback until the account named in that ID is erased', async () => {
+  it('shows the room ID of a recent callback, but hides it after the account in that ID is erased', async () => {
     expect((await get('/v1/callbacks')).recent[0]).toMatchObject({ result: 'recorded', roomId: 'live_frank' })
     await world.api('post', '/v1/erasures').send({ account: 'frank', reason: 'A request' }).expect(202)
     expect(JSON.stringify(await get('/v1/callbacks'))).not.toContain('frank')

@@ -75,7 +75,7 @@ describe('every route', () => {
     expect((await raw('POST', '/nowhere')).status).toBe(404)
   })
 
-  it('responds to HEAD with the status and content type of GET, and without Content-Length: 0', async () => {
+  it('responds to HEAD with the same status and content type as GET, and does not send Content-Length: 0', async () => {
     const query: Record<string, string> = { '/v1/audit/report': `?roomId=${roomId}`, '/v1/audit/proofs/inclusion': `?eventId=${eventId}` }
     const streams = ['/v1/events/stream', '/v1/audit/export']
     const ended = api('GET').filter((path) => !streams.includes(path))

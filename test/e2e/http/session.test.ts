@@ -55,19 +55,19 @@ describe('a browser session', () => {
     await get(pair.replace('__Host-', '')).set('X-Forwarded-Proto', 'https').expect(401)
   })
 
-  it('shows an anonymous visitor the sign-in options without revealing service details', async () => {
+  it('is absent for an anonymous visitor, who sees the sign-in options but no service details', async () => {
     const { body } = await world.anonymous.get('/session').expect(200)
     expect(body).toEqual({ sandbox: false, oidc: false, user: null, service: null })
   })
 
-  it('is not created for an unknown API key (401)', async () => {
+  it('is not created for an unknown API key, which is rejected with 401', async () => {
     const { body, headers } = await post({ apiKey: 'guess' }).expect(401)
     const elsewhere = await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer guess').expect(401)
     expect([body.detail, headers['set-cookie']]).toEqual([elsewhere.body.detail, undefined])
   })
 
   it.each([{}, { apiKey: 'a', token: 'b' }, { apiKey: null }, { apiKey: 7 }, { password: 'a' }])(
-    'is not created for the invalid body %j (400 naming the field)',
+    'is not created for the invalid body %j, which gets a 400 response that names the field',
     async (body) => {
       const answer = await post(body).expect(400)
       expect(Object.keys(answer.body.errors)).toEqual([Object.keys(body).find((name) => name !== 'token') ?? 'apiKey'])
@@ -190,7 +190,7 @@ describe('a browser session', () => {
     expect(headers['set-cookie']![0]).toMatch(/^room-ledger-session=; Path=\/; Max-Age=0;/)
   })
 
-  it('authenticates an EventSource on the event stream', async () => {
+  it('authenticates an EventSource connection to the event stream', async () => {
     await stepsIn(world).create('followed').set('Prefer', 'wait=10').expect(200)
     const answer = await fetch(`${world.url}/v1/events/stream?after=start&roomId=followed`, { headers: { Cookie: await signIn() } })
     expect([answer.status, answer.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])

@@ -101,7 +101,7 @@ describe('OIDC sign-in', () => {
     expect([back.text, cookiesOf(back)]).toEqual([expect.stringContaining(reason), ''])
   })
 
-  it("reports that the user declined, and escapes the issuer's text", async () => {
+  it("reports that the user declined to sign in, and escapes the issuer's error message", async () => {
     const begun = await begin()
     const state = new URL(begun.headers['location']!).searchParams.get('state')!
     const address = new URL(`${world.url}/session/oidc/callback`)

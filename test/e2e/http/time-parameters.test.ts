@@ -12,7 +12,7 @@ const timeUrls = Object.entries(document.paths).flatMap(([path, { get }]) =>
     .map(({ name }) => `${path.replace('{roomId}', 'timed').replace('{account}', 'anna')}?${extraQueries[path] ?? ''}${name}=`),
 )
 
-describe('time parameters', () => {
+describe("the API's time parameters", () => {
   let world: World
   let now: Date
   beforeAll(async () => {

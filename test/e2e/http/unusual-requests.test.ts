@@ -94,7 +94,7 @@ describe('the API, given an unusual request', () => {
     })
   })
 
-  describe('with a key of Object.prototype', () => {
+  describe('with a property name from Object.prototype', () => {
     const poisonous = (key: string) => `"${key}":{"polluted":true,"prototype":{"polluted":true}}`
 
     it.each(natural)('rejects %s at any depth of a command body and names it in the error', async (key) => {

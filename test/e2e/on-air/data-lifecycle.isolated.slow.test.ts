@@ -87,7 +87,7 @@ describe('a ledger with on-air events', () => {
     expect((await world.store.events('onAir-show')).map(({ type }) => type)).toEqual(['SeatsChanged'])
   }, 60_000)
 
-  it('purges the events of expired rooms, and also those of expired broadcasts and unknown rooms with RETENTION_SCOPE=all', async () => {
+  it('purges the on-air events of expired rooms, and with RETENTION_SCOPE=all also purges those of expired broadcasts and unknown rooms', async () => {
     world = await createWorld(settings)
     const oldLife = broadcast('reused', 'anna', 'plugh', daysAgo(90))
     await sendCallbacks(world, ...broadcast('gone', 'anna', 'xyzzy', daysAgo(90)), ...oldLife, ...broadcast('reused', 'anna', 'ben', start))

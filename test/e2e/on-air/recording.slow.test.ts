@@ -95,7 +95,7 @@ describe('on-air recording', () => {
     expect(metadata).toMatchObject([{ timeSource: 'received', claimedAt: new Date(minute(600)).toISOString() }])
   })
 
-  it('quarantines invalid callbacks, but omits the body if it may name a viewer', async () => {
+  it("quarantines invalid callbacks, but omits any body that may contain a viewer's account", async () => {
     const badSeats = { ...seatsBody('invalid', {}, minute(1)), SeatList: [{ Index: 0, Member_Account: {} }] }
     const aboutOwner = { ...memberBody('invalid', 'Leave', ['anna'], minute(2)), EventType: 'Away' }
     const aboutViewer = { ...memberBody('invalid', 'Leave', ['viewer-3'], minute(2)), EventType: 'Away' }
@@ -111,7 +111,7 @@ describe('on-air recording', () => {
     await eventually(() => [badSeats, aboutOwner, aboutViewer].every((invalid) => countForwarded(invalid) === 1))
   })
 
-  it('quarantines a member callback without its body if it is unclear which accounts the body names', async () => {
+  it('quarantines a member callback and discards its body if the accounts in it cannot be identified', async () => {
     const valid = memberBody('unclear', 'Leave', ['anna'], minute(2))
     const aboutViewer = memberBody('unclear', 'Leave', ['viewer-6'], minute(2))
     const bodies = [

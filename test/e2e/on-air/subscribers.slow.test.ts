@@ -112,7 +112,7 @@ describe('event delivery with on-air recording enabled', () => {
     expect(listStored()).toEqual(broadcastIn('forwarded').filter((body) => !('MemberList' in body)))
   })
 
-  it("holds back a room's later events when a webhook rejects an on-air event, and resumes in order once it is skipped", async () => {
+  it("holds back a room's later events when a webhook rejects an on-air event, and resumes in order once that event is skipped", async () => {
     rejectedText = '"index":0'
     await world
       .api('put', '/v1/webhooks/all')

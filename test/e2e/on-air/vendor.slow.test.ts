@@ -63,7 +63,7 @@ describe('on-air recording', () => {
     await eventually(async () => (await findPeriodOfBen('scanned')).endedBy === 'reconciliation')
   })
 
-  it('makes the doctor and connect commands require the seat and member callbacks only when it is enabled', async () => {
+  it('makes the doctor and connect commands require the seat and member callbacks only if recording is enabled', async () => {
     const connect = ['connect', '--url', world.url, '--yes', '--wait=0']
     const vendor = createLiveEngine({ baseUrl: world.sandbox.url, sdkAppId, adminAccount, secretKey, timeoutMs: 5000 })
     await vendor.setCallback({ url: `${world.url}/callbacks/live`, commands: Object.values(callbackCommands) }, false).finally(vendor.close)

@@ -52,7 +52,7 @@ it("another person's active room blocks an erasure only if the erasure would cha
   expect(await get('/v1/rooms/live_sri_2')).toMatchObject({ owner: 'sri_2', status: 'active' })
 })
 
-it('an erasure that removes text from a command leaves the operation confirmed and its credential ID unchanged', async () => {
+it("erasing text from a command preserves the operation's confirmed status and credential ID", async () => {
   const command = (method: 'post' | 'patch', path: string, body: object) => world.api(method, path).set('Prefer', 'wait=10').send(body)
   await command('post', '/v1/rooms', { roomId: 'managed', owner: 'ben', seatTemplate: 'VideoDynamicGrid9Seats' }).expect(200)
   // The test's API key has the ID `all`.
@@ -118,7 +118,7 @@ it('the access log still records the query options of a request after an erasure
   expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ routine: 'true' })
 })
 
-it("the CLI exports a person's events, and skips them in an import through the service after that person is erased", async () => {
+it("the CLI exports a person's events, and does not import them again through the service after that person is erased", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-subject-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   writeFileSync(join(directory, 'secret'), world.secret)

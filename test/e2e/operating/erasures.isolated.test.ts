@@ -185,7 +185,7 @@ describe('erasing an account', () => {
   })
 
   it.each(['', '?types=OwnerChanged', '?account=erased:1', '?roomId=live_erased:1', '?roomId=shared&types=RoomCreated'])(
-    'leaves the export (%s) consistent with an earlier checkpoint, and the export reports the number and time of erased events',
+    'keeps the export (%s) consistent with an earlier checkpoint, and the export reports how many events were erased and when',
     async (query) => {
       expect(await exported(query)).not.toContain(ann)
       const { findings, notes } = await verifyExportOf(world, query, old)
@@ -209,7 +209,7 @@ describe('erasing an account', () => {
     }
   })
 
-  it('prevents exports at an earlier checkpoint, because they would lack the erasure record', async () => {
+  it('prevents exporting the ledger as of an earlier checkpoint, because that export would lack the erasure record', async () => {
     const size = old.split('\n')[1]
     const { body } = await world.api('get', `/v1/audit/export?size=${size}`).expect(400)
     expect(body.errors.size.join()).toContain('before the last erasure')
@@ -278,7 +278,7 @@ describe('responses about other accounts', () => {
 })
 
 describe('the retention job', () => {
-  it('removes an expired room everywhere at startup, and the remaining log still verifies', async () => {
+  it('removes an expired room everywhere at startup, and the remaining log still passes verification', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const day = 24 * 3_600_000

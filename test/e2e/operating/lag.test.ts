@@ -7,7 +7,7 @@ describe('projection lag', () => {
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
-  it('is 0 in both readiness and the projection list once all events are processed', async () => {
+  it('is reported as 0 by the readiness check and the projection list once all events are processed', async () => {
     await stepsIn(world).create('behind').set('Prefer', 'wait=10').expect(200)
     const lags = async () => {
       const ready = (await world.anonymous.get('/health/ready').expect(200)).body.details.projections

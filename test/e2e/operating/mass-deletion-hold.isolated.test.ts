@@ -42,7 +42,7 @@ describe('the mass-deletion hold', () => {
     }
   })
 
-  it('still updates a room that an administrator reconciles manually or that receives a command', async () => {
+  it('lets an administrator reconcile a room manually, but keeps a room on hold if a command finds that it is missing', async () => {
     expect((await steps.reconcile(many[4]!).expect(200)).body).toMatchObject({ status: 'destroyed', destroyCause: null })
     expect((await steps.destroy(many[5]!)).status).toBe(404)
     // The vendor's response is recorded with the operation, but the room stays on hold with the others.
@@ -66,7 +66,7 @@ describe('the mass-deletion hold', () => {
     expect((await world.reader('post', '/v1/drift').send({ decision: 'accept' })).status).toBe(403)
   })
 
-  it('is triggered again after an administrator dismisses it if the rooms are still missing', async () => {
+  it('is triggered again after an administrator dismisses it, as long as the rooms are still missing', async () => {
     const { hold } = await drift()
     expect((await decide({ decision: 'discard' }).expect(200)).body).toMatchObject({ state: 'running', decision: { decision: 'discard' } })
     await eventually(drift, (now) => now.state === 'held' && now.hold.since > hold.since)

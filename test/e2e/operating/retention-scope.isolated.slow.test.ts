@@ -111,7 +111,7 @@ describe('retention for a room ID that is still in use', () => {
     await world.api('get', `/v1/audit/export${query || '?'}&format=csv`).expect(200)
   })
 
-  it('ignores callbacks for a purged broadcast, and gives the next broadcast the next number', async () => {
+  it('ignores callbacks for a purged broadcast, and continues the numbering with the next broadcast', async () => {
     await recordLife('host', oldOwner, daysAgo(300))
     await recordLife('host', oldOwner, daysAgo(500))
     await create('host', 'ben', startedAt)

@@ -38,7 +38,7 @@ describe('the service status', () => {
   })
 
   it.each(['/v1/keys', '/v1/projections', '/v1/audit/public-keys'])(
-    'returns the same items from %s when they are fetched one per page',
+    'returns the same items from %s when the page size is 1',
     async (path) => {
       const whole = (await world.api('get', path).expect(200)).body.items.map(Object.keys)
       const found: unknown[] = []

@@ -28,7 +28,7 @@ const runWithScript = async (script: string, entry: string, ...args: string[]): 
 
 const cleanExit = { code: 0, signal: null, stderr: '' }
 
-describe.each(['SIGTERM', 'SIGINT'])('%s right after startup', (signal) => {
+describe.each(['SIGTERM', 'SIGINT'])('%s, sent right after startup', (signal) => {
   it('stops the sandbox with exit code 0', async () => {
     const signalWhenReady = `console.log = () => process.kill(process.pid, '${signal}')`
 

@@ -175,7 +175,7 @@ describe('the service process with an external vendor', () => {
     expect((await call(`${url}/v1/rooms/mine`, 'GET')).body).toMatchObject({ owner: 'anna' })
   }
 
-  it('keeps running when a second process fails to start on its port', async () => {
+  it('keeps running when a second process tries to use the same port and fails', async () => {
     const { url } = await startWith()
     await create(url, 'mine')
     const ownFile = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(folder(), 'second.db')}` }
@@ -186,7 +186,7 @@ describe('the service process with an external vendor', () => {
 
   // A SQLite file belongs to one process. Several instances on EventStoreDB are tested in test/chaos/eventstoredb.
   if (engineUnderTest === 'sqlite') {
-    it('keeps running when a second process fails to start on its SQLite file', async () => {
+    it('keeps running when a second process tries to use the same SQLite file and fails', async () => {
       const { url } = await startWith()
       await create(url, 'mine')
       const second = start({ ...env, DATA_DIR: join(folder(), 'other') })

@@ -56,7 +56,7 @@ describe('the service, when checking settings against the file system and networ
     expect(namesOf(program).toSorted()).toEqual(['AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL'])
   })
 
-  it('refuses to create a new ledger in a data directory from an earlier release, and explains how to open the existing one', async () => {
+  it('refuses to create a new ledger in a data directory from an earlier release, and explains how to open the existing ledger', async () => {
     execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', folder()])
     const settings = { PORT: '0', DATA_DIR: 'kept' }
     const refused = start(settings)
@@ -77,7 +77,7 @@ describe('the service, when checking settings against the file system and networ
     expect(await readdir(folder())).toEqual(['file'])
   })
 
-  it('starts with PORT=0 and receives callbacks, even if other programs take every port that it releases', async () => {
+  it('starts with PORT=0 and receives callbacks, even if other programs immediately claim any port that it releases', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
     const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }

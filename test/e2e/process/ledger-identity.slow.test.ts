@@ -21,7 +21,7 @@ const refusalOf = async (program: Program) => {
   return { says: program.stderr(), names: [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!) }
 }
 
-describe('the service, to keep real and sandbox data apart', () => {
+describe('the service, when separating real data from sandbox data', () => {
   let vendor: Sandbox
   let real: Record<string, string>
   beforeEach(async () => {

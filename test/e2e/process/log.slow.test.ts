@@ -56,7 +56,7 @@ describe('the service process', () => {
     await rm(folder, { recursive: true, force: true })
   })
 
-  it('logs only a few lines at startup, and the routes only at debug level', () => {
+  it('logs only a few lines at startup, and logs the routes only at debug level', () => {
     const entries = lines().map((line) => JSON.parse(line) as { level: number; msg: string })
     const infoAndAbove = entries.filter(({ level }) => level >= 30)
     expect(infoAndAbove.length).toBeLessThan(10)

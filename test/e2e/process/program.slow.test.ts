@@ -129,7 +129,7 @@ describe('the program', () => {
         [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
       ['a non-numeric port in sandbox mode', { PORT: 'abc' }, ['PORT']],
-    ])('reports %s in one message that names each variable without revealing secrets, and exits with 78', async (_, env, names) => {
+    ])('reports %s in a single message that names each variable but no secrets, and exits with code 78', async (_, env, names) => {
       const program = start(env)
       expect(await program.ended).toMatchObject({ code: 78 })
       expect(program.stdout()).toBe('')

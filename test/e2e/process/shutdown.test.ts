@@ -63,7 +63,7 @@ describe('the service at shutdown', () => {
     expect(program.stderr()).toBe('')
   })
 
-  it('exits with 0 when stopped while waiting for the store at startup', async () => {
+  it('exits with code 0 if it is stopped while it is still waiting for the store to become available', async () => {
     await writeKey(folder())
     const silent = createServer().listen(0, '127.0.0.1')
     const reached = once(silent, 'connection')

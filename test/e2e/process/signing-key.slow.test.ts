@@ -67,7 +67,7 @@ describe('the signing key', () => {
     return { code: (await rotation.ended).code, stdout: rotation.stdout(), stderr: rotation.stderr() }
   }
 
-  it('changes at the next startup after a rotation, and the old key remains listed as the signer of the rotation', async () => {
+  it('changes at the next startup after a rotation, and the old key is still listed as the signer of the rotation statement', async () => {
     const first = await start()
     expect(statSync(key).mode & 0o777).toBe(0o600)
     const old = verifierOf(await first.text('public-key?format=vkey'))
@@ -100,7 +100,7 @@ describe('the signing key', () => {
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
-  it('is rejected at startup, with the name of the setting, if it is missing or does not match the ledger or its origin', async () => {
+  it('causes a startup error that names the setting if it is missing or does not match the ledger or the ledger origin', async () => {
     await start()
     await stop()
     const kept = `${key}.kept`
@@ -133,7 +133,7 @@ describe('the signing key', () => {
       /a key of type x25519, not Ed25519/,
       (file) => writeFileSync(file, generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' })),
     ],
-  ])('is rejected with one message that names the setting if its file contains %s', async (_, says, put) => {
+  ])('causes a single error that names the setting if the key file contains %s', async (_, says, put) => {
     put(key)
     const before = readFileSync(key)
     const message = await refusal()
@@ -147,7 +147,7 @@ describe('the signing key', () => {
     expect(await refusal({ AUDIT_SIGNING_KEY_FILE: join(folder, 'file', 'key.pem') })).toMatch(/AUDIT_SIGNING_KEY_FILE .*(ENOTDIR|EEXIST)/)
   })
 
-  it('is not generated with EventStoreDB, because all instances need the same key', async () => {
+  it('is not generated automatically when the store is EventStoreDB, because all instances need the same key', async () => {
     const double = await startDouble()
     try {
       expect(await refusal({ EVENT_STORE_URL: double.url })).toMatch(/AUDIT_SIGNING_KEY_FILE .*does not exist.*openssl genpkey/)

@@ -86,7 +86,7 @@ describe('the broadcasts API', () => {
     ])
   })
 
-  it("credits each owner with the time that they owned the room, and attributes the broadcast's statistics to the longest-serving owner", async () => {
+  it("credits each owner with their time as owner, and attributes the broadcast's statistics to the owner with the most time", async () => {
     const { items } = await get('/summary', { by: 'owner', from: '2026-03-29T09:00:00Z', to: '2026-03-30T00:00:00Z' })
     expect(items).toMatchObject([
       { key: 'ben', seconds: 3600, broadcasts: 1, withoutStatistics: 1 },
@@ -199,7 +199,7 @@ describe('the broadcasts API', () => {
     expect(corrected.items[0]).toMatchObject({ life: 1, seconds: 3600, cause: 'DestroyBySystem', uncertain: false })
   })
 
-  it('exports one CSV line per broadcast, with IDs protected from spreadsheet reformatting', async () => {
+  it('exports one CSV line per broadcast, and formats IDs so that spreadsheets do not alter them', async () => {
     await broadcast({ roomId: '0042', from: '2026-01-01T10:00:00Z', to: '2026-01-01T11:00:00Z', owners: [['7123456789012345678']] })
     const { text, headers } = await world.api('get', '/v1/broadcasts?format=csv&roomId=0042').expect(200)
     expect(headers['content-type']).toContain('text/csv')

@@ -11,7 +11,7 @@ describe('a list endpoint', () => {
   })
   afterAll(() => world.close())
 
-  it("flags only the room with a missing owner change, and includes the time of the vendor's last report", async () => {
+  it("flags only the room that has a missing owner change, and includes the time of the vendor's last report", async () => {
     // The vendor knows neither room. Its view of them is irrelevant to this test.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
     const begun = Date.now() - 10_000

@@ -100,7 +100,7 @@ describe('a room with a long history', () => {
     expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it('gets a new snapshot after a full history read if the old one has a valid checksum but the wrong content', async () => {
+  it('gets a new snapshot when its full history is read, if the old snapshot has a valid checksum but the wrong content', async () => {
     const { roomId } = await summarisedRoom()
     const { state, ...place } = summaryOf(roomId)!
     using db = openIndex()

@@ -43,7 +43,7 @@ describe('a point-in-time query', () => {
   const intervals = ({ items }: { items: { to: string; since: string; until: string; late: boolean }[] }) =>
     items.map(({ to, since, until, late }) => [to, since, until, late])
 
-  it('returns pages that match a full history read for a room with many broadcasts', async () => {
+  it('returns pages that match the full history of a room with many broadcasts', async () => {
     const series = { run: 'two-times', shape: 'reused', rooms: 1, startedAt: t0 } as const
     const roomId = 'two-times-0'
     const lines = Array.from({ length: 100 }, (_, n) => JSON.stringify({ body: { ...callbackAt(series, n), EventTime: t0 + 1000 * n } }))
@@ -212,7 +212,7 @@ describe('a point-in-time query', () => {
     expect(await owned('dorit', { at: at(25) })).toMatchObject([{ roomId, life: 2, since: at(20) }])
   })
 
-  it("includes an owner change dated after the room's destruction if the destroy callback had not arrived by knownAt", async () => {
+  it("includes an owner change that is dated after the room's destruction if the destroy callback had not arrived by the knownAt time", async () => {
     const roomId = 'two-times lost end'
     await created(roomId, 0)
     await changed(roomId, 6, 'agnes', 'zelda')

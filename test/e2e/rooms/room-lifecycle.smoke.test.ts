@@ -12,7 +12,7 @@ describe('the service, over the lifecycle of a room', () => {
       .set('Prefer', 'wait=10')
       .send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', reason: 'opening night' })
 
-  it('fetches a new room from the vendor when it was created with a field that callbacks omit', async () => {
+  it('fetches a new room from the vendor if the create command set a field that callbacks do not report', async () => {
     await world
       .api('post', '/v1/rooms')
       .set('Prefer', 'wait=10')
@@ -95,7 +95,7 @@ describe('the service, over the lifecycle of a room', () => {
     expect(ownerships.body.items).toContainEqual(expect.objectContaining({ roomId: 'main-1', until: owners.body.items[1].since }))
   })
 
-  it('confirms an update of the notice by reading the room, because no callback reports it', async () => {
+  it('confirms a change to the room notice by fetching the room from the vendor, because no callback reports that field', async () => {
     await create('main-2')
     const updated = await world
       .api('patch', '/v1/rooms/main-2')
@@ -141,7 +141,7 @@ describe('the service, over the lifecycle of a room', () => {
     expect((await world.api('get', '/v1/rooms/nowhere')).status).toBe(404)
   })
 
-  it('returns the same operation for a repeated Idempotency-Key, and rejects the key with another body', async () => {
+  it('returns the same operation for a repeated Idempotency-Key, and rejects the key if the body is different', async () => {
     await create('main-5')
     const send = (newOwner: string) =>
       world.api('put', '/v1/rooms/main-5/owner').set('Idempotency-Key', 'k-1').set('Prefer', 'wait=10').send({ newOwner })

@@ -39,7 +39,7 @@ describe('the broadcasts API, when callbacks are lost', () => {
     expect(await get('/v1/rooms/lost-create', { at: at('11:00') })).toMatchObject({ status: null, owner: null })
   })
 
-  it('does not credit open time to an account that is known only as the previous owner in an owner change', async () => {
+  it('does not credit open time to an account that appears only as the previous owner in an owner change', async () => {
     await setMetadata('predecessor', '10:00')
     await send('ChangeOwner', '12:00', { RoomId: 'predecessor', OriginalOwner_Account: 'ann', CurrentOwner_Account: 'ben' })
     await destroy('predecessor', '12:10', 900)
@@ -68,7 +68,7 @@ describe('the broadcasts API, when callbacks are lost', () => {
     expect(row!.split(',')[header!.split(',').indexOf('secondsAtLeast')]).toBe('7800')
   })
 
-  it('counts open time up to the last reconciliation check that found the room active if the destroy callback is lost', async () => {
+  it('counts the open time of a room with a lost destroy callback up to the last reconciliation check that found it active', async () => {
     await steps.create('lost-destroy').set('Prefer', 'wait=10').expect(200)
     await steps.reconcile('lost-destroy').expect(200)
     const { revision } = await steps.room('lost-destroy')

@@ -75,7 +75,7 @@ describe('the ledger, when a value is uncertain', () => {
     expect((await owners('unknown-closed')).continuous).toBe(true)
   })
 
-  it('shows an owner who appears only in the destroy callback, even when sent as a JSON number', async () => {
+  it('shows an owner who appears only in the destroy callback, even if the account ID is sent as a JSON number', async () => {
     const body = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"admin","RoomId":"unknown-last","EventType":"DestroyByUser","EventTime":${t0},"RoomInfo":{"RoomName":"n","Owner_Account":144115216631667826}}`
     await world.callback(body, { command: 'Live.CallbackAfterDestroyRoom' }).expect(200)
     expect(await room('unknown-last')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
@@ -85,7 +85,7 @@ describe('the ledger, when a value is uncertain', () => {
     })
   })
 
-  it('reports a gap when the destroy callback names a different owner than the owner history', async () => {
+  it('reports a gap when the owner in the destroy callback differs from the last owner in the owner trail', async () => {
     await created('unknown-other', 0, 'anna')
     await destroyed('unknown-other', 9, { Owner_Account: 'ben', RoomName: 'Last' })
     expect(await room('unknown-other')).toMatchObject({ owner: 'ben', info: { roomName: 'Last' } })
@@ -107,7 +107,7 @@ describe('the ledger, when a value is uncertain', () => {
     })
   })
 
-  it('marks a field that reconciliation corrected as uncertain for the period in which it may have changed', async () => {
+  it('marks a field as uncertain for the period in which it may have changed if reconciliation corrected its value', async () => {
     await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
     const before = new Date().toISOString()
     await steps.faults({ drop: 1 })
@@ -170,7 +170,7 @@ describe('the ledger, when a value is uncertain', () => {
     },
   )
 
-  it('starts the second broadcast when the first one ends if the room is destroyed and re-created within the same second', async () => {
+  it('starts the second broadcast at the end time of the first if the room is destroyed and re-created within the same second', async () => {
     await created('unknown-second', 0, 'anna')
     await destroyed('unknown-second', 5.3)
     await created('unknown-second', undefined, 'ben', { CreateTime: (t0 + 5000) / 1000 })

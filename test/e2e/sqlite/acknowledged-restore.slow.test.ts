@@ -101,7 +101,7 @@ describe('the service, after restoring a backup that is older than the last publ
     await world.api('get', `/v1/audit/export?size=${beforeBackup.size}`).expect(400)
   })
 
-  it('reports the restore as the reason why a filtered export fails verification against a lost checkpoint', async () => {
+  it('names the restore as the cause when a filtered export fails verification against a lost checkpoint', async () => {
     const { steps, audit, afterBackup, restore } = await setUp()
     await steps.giveTo('show', 'carla').set('Prefer', 'wait=10').expect(200)
     await audit.signCheckpoint()

@@ -105,7 +105,7 @@ describe('cursors for erased events', () => {
     }
   })
 
-  it('resume an owner trail after the erased owner, or from the beginning if they use the old format', async () => {
+  it('resume an owner trail at the entry after the erased owner, or restart it if the cursor has the old format', async () => {
     const [{ eventId, link }] = owners.items as [(typeof owners.items)[0]]
     const ownersFrom = async (cursor: string) =>
       (await world.api('get', `/v1/rooms/music/owners?cursor=${cursor}`).expect(200)).body.items.map(({ to }: { to: string }) => to)
@@ -113,7 +113,7 @@ describe('cursors for erased events', () => {
     expect(await ownersFrom(Buffer.from(JSON.stringify([eventId, link])).toString('base64url'))).toEqual(['erased:1', 'ben'])
   })
 
-  it("remain valid as a consumer's current position and as the start position of a repeated registration", async () => {
+  it("remain valid as a consumer's current position, and as the start position when the consumer is registered again", async () => {
     const { events } = (await world.api('get', '/v1/consumers/reader/events?limit=500').expect(200)).body
     expect(events).toEqual((await read('start')).slice(2))
     await world.api('put', '/v1/consumers/reader').send({ from: before[1]!.cursor }).expect(200)

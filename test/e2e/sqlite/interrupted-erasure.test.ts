@@ -19,7 +19,7 @@ const fillDiskFor = (roomId: string): (() => void) => {
   return () => spy.mockRestore()
 }
 
-it('an erasure that a full disk interrupted finishes without a restart or another request', async () => {
+it('an erasure that was interrupted by a full disk finishes without a restart or another request', async () => {
   const world = await createWorld()
   onTestFinished(() => world.close())
   const get = async (path: string) => (await world.api('get', path).expect(200)).body

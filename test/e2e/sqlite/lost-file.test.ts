@@ -30,7 +30,7 @@ describe('a running service that loses its ledger file', () => {
         renameSync(`${file}.backup`, file)
       },
     ],
-  ])('returns 503 for callbacks, commands, and readiness but keeps serving reads when the file is %s', async (_, lose) => {
+  ])('returns 503 for callbacks, commands, and readiness checks when the file is %s, but keeps serving reads', async (_, lose) => {
     expect([(await tell()).status, await ready()]).toEqual([200, 200])
     lose()
     const refused = await eventually(tell, ({ status }) => status !== 200)

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { filesWith } from '../../support/files-with.js'
 import { createWorld, eventually } from '../../support/world.js'
 
-it("erasures report that another program's open transaction is blocking them, and finish once it ends", async () => {
+it("an erasure reports that it is blocked by another program's open transaction, and finishes once the transaction ends", async () => {
   const world = await createWorld()
   onTestFinished(() => world.close())
   const accounts = ['xyzzy', 'plugh']

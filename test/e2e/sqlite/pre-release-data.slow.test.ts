@@ -98,7 +98,7 @@ describe('the service, on a data directory from a pre-release version', () => {
     expect(wrong).toMatchObject({ claimedAt: '1970-01-01T00:00:00.001Z', timeSource: 'received', occurredAt: wrong.recordedAt, life: 1 })
   })
 
-  it('counts reserialized duplicates once', async () => {
+  it('counts a duplicate callback only once even if its JSON is formatted differently', async () => {
     expect(await room('twice')).toMatchObject({ life: 1, owner: 'ben' })
     expect((await history('twice')).map(({ type }: { type: string }) => type)).toEqual(['RoomCreated', 'OwnerChanged'])
     expect(await owners('twice')).toMatchObject({ continuous: true, items: [{ to: 'anna' }, { to: 'ben' }] })

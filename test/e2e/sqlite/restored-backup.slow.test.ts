@@ -162,7 +162,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     }
   })
 
-  it('uses an earlier checkpoint to detect a tampered row with a valid checksum when the Merkle tree is rebuilt', async () => {
+  it("rebuilds the Merkle tree and uses an earlier checkpoint to detect a tampered row, even if the row's checksum is valid", async () => {
     const first = await start()
     await first.send(5)
     expect((await first.latest()).status).toBe(200)

@@ -73,7 +73,7 @@ describe('callback forwarding', () => {
     expect(namesOf(backend, 'again')).toEqual(['name 1', 'name 2'])
   })
 
-  it('delivers all stored callbacks in per-room order after the backend was down during a restart', async () => {
+  it("delivers each room's stored callbacks in order once the backend recovers, even if the service restarted during the outage", async () => {
     isDown = true
     const rooms = ['down-1', 'down-2']
     for (let n = 0; n < 5; n += 1) {

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { startReceiver } from '../../support/receiver.js'
 import { createWorld, eventually } from '../../support/world.js'
 
-it('a single-room webhook follows its room when an erasure changes the room ID, and receives SubjectErased without a restart', async () => {
+it('a single-room webhook follows its room to the new ID after an erasure, and receives SubjectErased without a service restart', async () => {
   const receiver = await startReceiver()
   onTestFinished(() => receiver.close())
   const world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })

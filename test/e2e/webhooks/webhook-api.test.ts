@@ -8,7 +8,7 @@ import { eventually } from '../../support/world.js'
 describe('the webhook API', () => {
   const { world, as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
-  it('accepts a repeated PUT with the same settings and rejects other settings', async () => {
+  it('accepts a repeated PUT with the same settings, and rejects one with different settings', async () => {
     const { url } = await receiver()
     const settings = { url, roomId: 'set', types: ['RoomUpdated', 'OwnerChanged'], from: 'now', batch: 10 }
     const made = await put('set', settings).expect(201)
@@ -26,7 +26,7 @@ describe('the webhook API', () => {
     expect((await put('own-secret', { ...settings, secret }).expect(200)).body).not.toHaveProperty('secret')
   })
 
-  it('hides a webhook from other credentials, except administrators', async () => {
+  it('hides a webhook from other credentials unless they belong to administrators', async () => {
     const { url } = await receiver()
     await put('own', { url, roomId: 'own', from: 'now' }).expect(201)
     const calls = ['pause', 'resume', 'test', 'secret', 'seek', 'skip'].map((call) => ['post', `/own/${call}`] as const)
@@ -126,7 +126,7 @@ describe('the webhook API', () => {
     expect(await arrived(one, 3)).toEqual([0, 1, 2])
   })
 
-  it('continues from the new position after a seek backward, forward, or past the end', async () => {
+  it('continues from the new position after seeking backward, forward, or past the end', async () => {
     const one = await receiver()
     await rename('sought', 3)
     const [first] = await eventsOf('sought')
@@ -166,7 +166,7 @@ describe('the webhook API', () => {
     expect((await post('tested/test').expect(200)).body).toMatchObject({ ok: false, answer: '503' })
   })
 
-  it('keeps old secrets valid alongside a new one', async () => {
+  it('keeps old secrets valid when a new secret is added', async () => {
     const one = await receiver()
     const secrets = [(await put('secret', { url: one.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
     for (let n = 0; n < 2; n += 1) {
@@ -199,7 +199,7 @@ describe('the webhook API', () => {
     expect(await arrived(one, 2)).toEqual([0, 0])
   })
 
-  it('reports a failing target in status, readiness, and metrics, but stays ready', async () => {
+  it('reports a failing target in the status, readiness, and metrics endpoints, but the readiness check still passes', async () => {
     const one = await receiver(() => 500)
     await put('fails', { url: one.url, roomId: 'fails', from: 'now' }).expect(201)
     await rename('fails')

@@ -85,7 +85,7 @@ describe('a signed, filtered export that was tampered with', () => {
     }
   })
 
-  it('passes with a warning if its signature and newest events are removed and unsigned exports are allowed', async () => {
+  it('passes with a warning when unsigned exports are allowed, even though its signature and newest events were removed', async () => {
     const bare = alter(room, (parts) => (parts.rows.splice(5), tidy(parts)))
     const { ok, events, notes } = await ledger.verify(bare, { allowUnsealed: true })
     expect([ok, events, notes[0]]).toEqual([true, 5, { code: 'unsealed-filtered' }])

@@ -88,7 +88,7 @@ describe('an export of a ledger with erased events', () => {
     expect((await readVerdictLines(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
   })
 
-  it('reports daily counts of erased events for only the ten most recent erasure dates', async () => {
+  it('reports the number of erased events per day, limited to the ten most recent days with erasures', async () => {
     let many: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1) {
       many = withErasure(

@@ -119,7 +119,7 @@ describe('an export', () => {
     expect(lines.join('')).toBe(await ledger.export({}, { sealed: false }))
   })
 
-  it('returns the rest of the same file when it is resumed after a given event', async () => {
+  it('contains the remainder of the original file when it is resumed after a given event', async () => {
     const ledger = createFakeLedger(buildEvents(12))
     for (const filter of [{}, { roomId: 'r2' }]) {
       const whole = await ledger.export(filter)

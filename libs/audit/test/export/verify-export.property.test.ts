@@ -61,7 +61,7 @@ const changes: Readonly<Record<string, Change>> = {
 }
 
 describe('export verification under random changes', () => {
-  it('reports a single alteration on the correct line', async () => {
+  it('reports the correct line number for a single alteration', async () => {
     await fc.assert(
       fc.asyncProperty(aText, fc.constantFrom(...Object.keys(changes)), pick, pick, async (text, name, a, b) => {
         const [head, ...rows] = text.trimEnd().split('\n')
@@ -145,7 +145,7 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
   },
 }
 
-describe('verifying an unsigned export with erased events and no leaf hashes in its footer', () => {
+describe('verifying an unsigned export that has erased events but no leaf hashes in its footer', () => {
   const bare = filters.map(async (filter) => {
     const [head, ...rows] = (await erased.export(filter, { sealed: false })).trimEnd().split('\n')
     const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportFooter

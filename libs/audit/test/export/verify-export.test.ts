@@ -46,7 +46,7 @@ describe('export verification', () => {
     expect(await ledger.verify(await ledger.export({ account: 'nobody' }))).toMatchObject({ ok: true, events: 0 })
   })
 
-  it('identifies the line and event ID of altered content', async () => {
+  it("reports the line number and event ID when an event's content was altered", async () => {
     const text = alter(whole, (lines) => void (lines[7] = lines[7]!.replace('account-6', 'account-7')))
     expect(await getFindings(text)).toEqual([['altered', 7, idOf(5)]])
   })
@@ -154,7 +154,7 @@ describe('export verification', () => {
     expect(await getFindings(`${whole}x`)).toEqual([['trailing', 33]])
   })
 
-  it('reports distinct errors for a checkpoint with the wrong key, the wrong ledger, or altered content', async () => {
+  it('reports different errors for a checkpoint that has the wrong key, belongs to another ledger, or was altered', async () => {
     const other = createFakeLedger(buildEvents(30), createSigner(generateKey()))
     const elsewhere = createFakeLedger(buildEvents(30), createSigner(generateKey(), 'other.example/1'))
     const message = async (text: string, options = {}) => (await ledger.verify(text, options)).findings[0]!
@@ -175,7 +175,7 @@ describe('export verification', () => {
     expect(await getFindings(resigned)).toEqual([['key', 32]])
   })
 
-  it('accepts a PEM key for any ledger unless a different ledger name is specified', async () => {
+  it('accepts a PEM key for any ledger, but fails if the caller specifies a ledger name that does not match', async () => {
     const pem = createPublicKey(ledger.signer.privateKey).export({ type: 'spki', format: 'pem' }) as string
     const trustIn = (name?: string) => {
       const read = createTrustedKeyLookup(pem, [], name)
@@ -322,7 +322,7 @@ describe('export verification', () => {
     expect((await odd.verify(bytes)).findings[0]).toMatchObject({ kind: 'altered', line: 2 })
   })
 
-  it('reports lines with arbitrary content without throwing', async () => {
+  it('reports errors instead of throwing when lines have arbitrary content', async () => {
     for (const junk of ['', 'null', '[]', '{}', '{"leaf":1}', '{"leaf":"x","salt":"","content":null}', '\ufeff{}', whole.split('\n')[0]!]) {
       expect(await getFindings(alter(whole, (lines) => void (lines[6] = junk)))).toContainEqual(['altered', 6])
     }

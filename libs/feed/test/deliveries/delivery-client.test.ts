@@ -63,7 +63,7 @@ const resolvingTo = (...addresses: string[]): typeof dnsLookup =>
       addresses.map((address) => ({ address, family: address.includes(':') ? 6 : 4 })),
     )) as unknown as typeof dnsLookup
 
-describe('target address checks', () => {
+describe("the delivery client, when checking a target's address", () => {
   it('does not connect to a host name that resolves to a private address at delivery time', async () => {
     const { port, connections } = await target((socket) => socket.end('HTTP/1.1 204 OK\r\n\r\n'))
     const lookup = resolvingTo('127.0.0.1', '::1', '::ffff:127.0.0.1', '10.0.0.1', '169.254.169.254')
@@ -94,7 +94,7 @@ describe('target address checks', () => {
   })
 })
 
-describe('unresponsive or misbehaving delivery targets', () => {
+describe('the delivery client, when a target is slow or misbehaves', () => {
   const trickle = (socket: Socket, begin: string, more: string): void => {
     socket.write(begin)
     const timer = setInterval(() => socket.write(more), 20)
@@ -160,7 +160,7 @@ describe('unresponsive or misbehaving delivery targets', () => {
   })
 })
 
-describe('Retry-After (RFC 9110, section 10.2.3)', () => {
+describe('the Retry-After parser (RFC 9110, section 10.2.3)', () => {
   const at = 'Sun, 06 Nov 1994 08:49:37 GMT'
   it.each<[string, string, number | undefined]>([
     ['503 Busy', 'Retry-After: 120', 120_000],
@@ -175,13 +175,13 @@ describe('Retry-After (RFC 9110, section 10.2.3)', () => {
     ['503 Busy', 'Retry-After: soon', undefined],
     ['503 Busy', 'Retry-After: -5', undefined],
     ['500 Broken', 'Retry-After: 120', undefined],
-  ])('given status %s and headers %j, returns a retry delay of %s ms', async (status, headers, retryAfter) => {
+  ])('converts status %s with the headers %j to a retry delay of %s ms', async (status, headers, retryAfter) => {
     const { url } = await target((socket) => socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\nContent-Length: 0\r\n\r\n`))
     expect(await createTestClient()(url)).toEqual({ status: Number(status.slice(0, 3)), retryAfter })
   })
 })
 
-describe('TLS', () => {
+describe('the delivery client, over TLS', () => {
   const startTlsServer = async (until?: Date) => {
     const { cert, key, remove } = await makeCertificate(until)
     remove()

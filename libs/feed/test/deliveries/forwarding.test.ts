@@ -101,7 +101,7 @@ describe('callback forwarding', () => {
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(1_990)
   })
 
-  it('resumes by timestamp if the saved cursor points to a room that the retention policy removed', async () => {
+  it("resumes from the saved cursor's timestamp if the retention policy has removed the room that the cursor points to", async () => {
     const { delivered, consumers, forwarding, record, name } = await createFixture(() => 200)
     await record('a', 'one', 1)
     await expect.poll(() => delivered).toHaveLength(1)
@@ -129,7 +129,7 @@ describe('callback forwarding', () => {
   })
 })
 
-describe('pausing forwarding', () => {
+describe('forwarding, when paused', () => {
   const noTask = async (): Promise<void> => undefined
   /** A delivery loop reads its target's progress as soon as it starts, so these reads count the loops that were started. */
   const setUp = async (options?: { readonly isStarted: boolean }) => {

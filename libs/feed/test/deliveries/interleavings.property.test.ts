@@ -31,7 +31,7 @@ const restarts = fc.array(
   { maxLength: 4 },
 )
 
-describe('deliveries in simulated time', () => {
+describe('the delivery loop, in simulated time', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], fakeNodeBuiltins: true }))
   afterEach(() => void vi.useRealTimers())
   const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms)
@@ -75,7 +75,7 @@ describe('deliveries in simulated time', () => {
     )
   })
 
-  it('saves the delivery state less often when 300 rooms are awaiting retries, without triggering a failover', async () => {
+  it('saves its state less often when 300 rooms are awaiting retries, but often enough to prevent a failover', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
     const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
     const now = new Date().toISOString()

@@ -53,7 +53,7 @@ describe('skipping the delivery of an event', () => {
     expect(await log.skip(state, 0)).toBe(state)
   })
 
-  it('fails if the cursor is invalid or too many other rooms have undelivered events before the skipped event', async () => {
+  it('fails if the cursor is invalid, or if too many other rooms have earlier events that are still undelivered', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
     const wide = createLog(Array.from({ length: maxStreamsDeferredPerSkip + 2 }, (_, n) => `room-${n}`))
     expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip + 1)).toBe('too-far')

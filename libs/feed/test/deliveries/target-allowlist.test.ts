@@ -83,7 +83,7 @@ describe('target URL validation', () => {
     ['https://:secret@hooks.example.org/', /must not contain a user name or password/],
     ['hooks.example.org/events', /must be a URL/],
     ['https://', /must be a URL/],
-  ])('rejects %s with a specific reason', (address, problem) => {
+  ])('rejects %s and gives the specific reason', (address, problem) => {
     expect(validateTargetUrl(address, emptyAllowlist)).toMatch(problem)
   })
 

@@ -6,7 +6,7 @@ const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberState
 
 describe('LIVE_CALLBACK_KEEP', () => {
   it.each(names.flatMap((setting) => names.map((sent) => [setting, sent] as const)))(
-    'when set to %s, stores a repeated %s callback only once, under its canonical command name',
+    'stores a repeated callback only once, under its canonical command name (setting: %s, callback: %s)',
     async (setting, sent) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
@@ -24,7 +24,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
 
   const recordingNames = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
   it.each(recordingNames.flatMap((setting) => recordingNames.map((bodyCommand) => [setting, bodyCommand] as const)))(
-    'when set to %s, deduplicates a %s callback even if the URL uses an alias of its command name',
+    'deduplicates a callback even if the URL uses an alias of its command name (setting: %s, callback: %s)',
     async (setting, bodyCommand) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createImportTracker } from '../../src/index.js'
 
-it('reports an import as in progress on all instances until it has been idle for more than ten seconds', async () => {
+it('reports on all instances that an import is in progress, until the import has been idle for more than ten seconds', async () => {
   const store = createMemoryStore()
   let time = Date.parse('2026-03-26T12:00:00.000Z')
   const createTracker = () => createImportTracker(store, () => new Date(time).toISOString())

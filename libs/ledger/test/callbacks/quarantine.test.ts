@@ -72,7 +72,7 @@ describe('replaying a quarantined callback', () => {
     expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
   })
 
-  it('fails for an imported callback without a timestamp instead of using the time of the import', async () => {
+  it('fails for an imported callback that has no timestamp, and does not fall back to the time of the import', async () => {
     const { store, quarantine } = setUp()
     await seedQuarantine(store, update({}), command, 'import')
     expect(await quarantine.replay(eventId, 'operator')).toEqual({

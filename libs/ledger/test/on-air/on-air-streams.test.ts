@@ -15,7 +15,7 @@ const report: PresenceCallback = {
 }
 
 describe('appending on-air events', () => {
-  it('records a redelivered callback again if a restored backup has lost its event', async () => {
+  it('records a redelivered callback again if its event was lost when a backup was restored', async () => {
     let server = createMemoryStore()
     let epoch = 0
     const store = {

@@ -25,17 +25,17 @@ const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => 
   return recorder.afterReceive({ callback: { kind: 'ignored', command: '', onAir: report }, receipt: { kind: 'ignored' } })
 }
 
-describe('reports about viewers', () => {
+describe('the handling of member callbacks about viewers', () => {
   afterEach(() => vi.useRealTimers())
 
-  it('ignores a viewer entering or leaving without accessing the store', async () => {
+  it('ignores a viewer who enters or leaves, and does not access the store', async () => {
     const useStore = vi.fn<() => never>()
 
     expect(await receiveReport({ readStream: useStore, append: useStore, head: useStore }, true)).toEqual({ kind: 'ignored' })
     expect(useStore).not.toHaveBeenCalled()
   })
 
-  it('checks the store while the room index catches up, and ignores the report if the store fails', async () => {
+  it('queries the store while the room index is catching up, and ignores the callback if the query fails', async () => {
     const readStream = vi.fn<() => never>(() => {
       throw new StoreUnavailableError('The store is down')
     })
@@ -44,7 +44,7 @@ describe('reports about viewers', () => {
     expect(readStream).toHaveBeenCalled()
   })
 
-  it('drops a report after 60 seconds', () => {
+  it('drops a buffered callback after 60 seconds', () => {
     vi.useFakeTimers()
     const buffer = new PresenceBuffer()
     buffer.add(report, 'viewer')
@@ -58,7 +58,7 @@ describe('reports about viewers', () => {
     expect(buffer.isEmpty).toBe(true)
   })
 
-  it('drops the oldest reports when the buffer is full', () => {
+  it('drops the oldest callbacks when the buffer is full', () => {
     const buffer = new PresenceBuffer(10_000)
     const accounts = Array.from({ length: 100 }, (_, index) => `viewer-${index}`)
     for (const account of accounts) {
@@ -69,7 +69,7 @@ describe('reports about viewers', () => {
     expect(buffered).toEqual(accounts.slice(-31))
   })
 
-  it('removes only the given reports, and returns the rest in the order in which they arrived', () => {
+  it('removes only the given callbacks from the buffer, and returns the rest in arrival order', () => {
     const buffer = new PresenceBuffer()
     const reportWithCause = (cause: string) => ({ ...report, data: { ...report.data, cause } })
     buffer.add(reportWithCause('first'), 'viewer')
@@ -82,7 +82,7 @@ describe('reports about viewers', () => {
     expect(buffer.find('show', 'viewer').map(({ callback }) => callback)).toEqual([reportWithCause('second'), reportWithCause('third')])
   })
 
-  it('forgets every report when the buffer is cleared', () => {
+  it('discards all buffered callbacks when the buffer is cleared', () => {
     const buffer = new PresenceBuffer()
     buffer.add(report, 'viewer')
     buffer.add(report, 'other')

@@ -65,7 +65,7 @@ describe('clearing the page cache', () => {
 })
 
 describe('the page cache after the server has removed events', () => {
-  it('reads a page again, although the revision of its room is unchanged', async () => {
+  it("reloads a page even though the room's revision is unchanged", async () => {
     let epoch = 0
     const cache = createPageCache(() => epoch)
     await cache.getOrLoad(['history'], 1, async () => ({ items: ['old', 'new'] }))

@@ -61,7 +61,7 @@ describe('the cost of a query after a new fact', () => {
 })
 
 describe('the timeline cache', () => {
-  it('lets other work run while it builds the timeline of a room with a long history', async () => {
+  it('does not block the event loop while it builds the timeline of a room with a long history', async () => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = createBusyLife(2_000)
     const readCounts = new Set<number>()

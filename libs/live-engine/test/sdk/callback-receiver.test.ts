@@ -64,7 +64,7 @@ describe('createCallbackReceiver', () => {
     expect(about({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({ command, problem: 'CurrentOwner_Account is required' })
   })
 
-  it('requires the token option, and accepts null for unsigned callbacks or two tokens during rotation', () => {
+  it('requires the token option, which may be null to accept unsigned callbacks, or two tokens during a rotation', () => {
     for (const missing of [undefined, '', [], ['']]) {
       expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
     }

@@ -10,7 +10,7 @@ describe('the owner-gap anomaly', () => {
     fact(ownerChanged('carla', 'dora'), 3000, { recordedAt: at(3100) }, { id: 'to-dora' }),
   ]
 
-  it('is reported when an owner change has an unexpected previous owner, with the last two owner events as evidence', () => {
+  it('is reported when an owner change has an unexpected previous owner, and cites the last two owner events as evidence', () => {
     expect(findAnomaliesOfKind('owner-gap', chain)).toEqual([
       {
         kind: 'owner-gap',
@@ -178,7 +178,7 @@ describe('the operator-new-to-room anomaly', () => {
     ['became the owner', ownerChanged('anna', 'ben')],
     ['became an administrator', adminsChanged('add', 'ben')],
     ['was observed as the owner', observed(true, 'ben')],
-  ])('sets namedBefore to true if an earlier event mentions the account (the account %s)', (_, naming) => {
+  ])('sets namedBefore to true if the account previously %s', (_, naming) => {
     const events = [fact(created('anna'), 0), fact(naming, 1000), by('ben', 2000)]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
   })
@@ -187,7 +187,7 @@ describe('the operator-new-to-room anomaly', () => {
     expect(findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
   })
 
-  it('treats the requester as the actor of an event that confirms a request', () => {
+  it('treats the requester as the actor when an event confirms a request', () => {
     const asked = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
     const who = { actor: apiClient('dashboard') }
     const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent

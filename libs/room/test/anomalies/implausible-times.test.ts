@@ -34,7 +34,7 @@ describe('the implausible-time anomaly', () => {
     ['in the year 9999', '9999-12-31T23:59:59.999Z'],
     ['in 1970', '1970-01-01T00:00:00.001Z'],
     ['at the end of 2014', '2014-12-31T23:59:59.999Z'],
-  ])('is reported instead of a late-callback anomaly if an earlier release stored a timestamp that is %s', (_, claimedAt) => {
+  ])('replaces the late-callback anomaly if an earlier release stored a timestamp that is %s', (_, claimedAt) => {
     for (const timeSource of ['eventTime', 'createTime'] as const) {
       expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, { timeSource })])).toMatchObject([
         { claimedAt, occurredAt: at(1000), recordedAt: at(1000), eventIds: ['odd'] },

@@ -49,7 +49,7 @@ describe('the owner-change-unreported anomaly', () => {
     expect([unreported(whole), gaps(whole), computeRoomFlags(foldRoom(whole))]).toEqual([[], [], ['late']])
   })
 
-  it('is reported when a late callback reveals another owner between two checks that found the same owner', () => {
+  it('is reported when two checks found the same owner but a late callback reveals a different owner in between', () => {
     const events = [
       ...withCheck([ben], 'ben', 30 * second),
       observed(true, 'ben').at(60 * second),
@@ -61,7 +61,7 @@ describe('the owner-change-unreported anomaly', () => {
   const ownerChangeRequest = (operationId: string, newOwner: string, ms: number) =>
     requested('OwnerChangeRequested', operationId, { newOwner }, ms)
 
-  it('is reported only if the new owner was not requested through this service', () => {
+  it('is reported only if the owner change was not requested through this service', () => {
     const ours = [ben, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
     expect(unreported(withCheck(ours, 'noah', 60 * second))).toEqual([])
     expect(computeRoomFlags(foldRoom(withCheck(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])

@@ -11,7 +11,7 @@ const users = {
   guest: { password: 'guest', groups: [] },
 }
 
-describe('a server with users and TLS', () => {
+describe('a connection to a server with authentication and TLS', () => {
   let double: Double
   beforeAll(async () => {
     double = await startDouble({ tls: true, users })
@@ -42,7 +42,7 @@ describe('a server with users and TLS', () => {
     expect(String(error)).not.toContain('wrong-secret')
   })
 
-  it('denies access to a stream with a restrictive ACL, and allows other streams', async () => {
+  it('is denied access to a stream with a restrictive ACL, but can still use other streams', async () => {
     const admin = EventStoreDBClient.connectionString(double.urlAs('admin', 'changeit'))
     await admin.appendToStream('closed-1', jsonEvent({ type: 'T', data: {} }), { expectedRevision: ANY })
     await admin.setStreamMetadata('closed-1', { acl: { readRoles: ['$admins'], writeRoles: ['admin'] } })
@@ -78,7 +78,7 @@ describe('a server with users and TLS', () => {
   })
 })
 
-describe('a server without TLS', () => {
+describe('a server that has no TLS', () => {
   it('denies access because the client silently omits the credentials', async () => {
     const double = await startDouble({ users: { admin: { password: 'changeit', groups: ['$admins'] } } })
     const store = await openEsdbStoreWithoutProjections({ connectionString: double.urlAs('admin', 'wrong') }).catch(

@@ -5,7 +5,7 @@ import { translateClientError, classifyClientError } from '../../src/eventstored
 
 const withCode = (code: number | string) => Object.assign(new Error('of the client'), { code })
 
-describe('errors from the EventStoreDB client', () => {
+describe('the handling of EventStoreDB client errors', () => {
   it.each([
     { name: 'a dead server (code 14)', error: withCode(14), fault: 'unavailable' },
     { name: 'an exceeded deadline (code 4)', error: withCode(4), fault: 'unavailable' },

@@ -89,7 +89,7 @@ describe('an unknown option in the connection string', () => {
   })
 })
 
-describe('an invalid connection string', () => {
+describe('parsing an invalid connection string', () => {
   it.each([
     ['http://127.0.0.1:2113', /must begin with esdb/],
     ['esdb://', /cannot be parsed/],

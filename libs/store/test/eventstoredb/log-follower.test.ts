@@ -86,7 +86,7 @@ it('advances its position past events appended just before the subscription star
 it.each([
   ['can wait', true, [100, 100, 200, 400, 400, 100]],
   ['cannot wait', false, [100, 100, 100, 100, 100, 100]],
-])('increases the poll interval under load only for a subscriber that allows delays (the subscriber %s)', async (_, canWait, expected) => {
+])('increases the poll interval under load only if the subscriber tolerates delays (the subscriber %s)', async (_, canWait, expected) => {
   const { beginPolling, add, endPause, next, pauses } = await followLog(canWait)
   await beginPolling()
   for (const count of [20, 20, 20, 19, 1]) {

@@ -9,7 +9,7 @@ import { createCountingProjection } from './projections/workbench.js'
 /** A projection rebuild leaves a long tail of emitted events, one for each event in the ledger. */
 const tail = 5_000
 
-describe('a log that ends with many events unrelated to rooms', () => {
+describe('the store, when the log ends with many events that are unrelated to rooms', () => {
   const counted = createCountingProjection()
   let double: Double
   let opened: Awaited<ReturnType<typeof openEventStoreDb>>

@@ -104,7 +104,7 @@ const perform = async (double: Double, action: string): Promise<void> => {
   await delay(10)
 }
 
-describe('a server with random faults', () => {
+describe('the store, on a server with random faults', () => {
   it('stores every acknowledged event exactly once and in order', async () => {
     const double = await start()
     const store = await openStore(double)

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
 import { createEsdbReader } from '../../src/eventstoredb/read.js'
 
-it('keeps retrying an interrupted read beyond the retry timeout if every attempt makes progress', async () => {
+it('keeps retrying an interrupted read after the retry timeout has passed, as long as every attempt makes progress', async () => {
   const revisions: number[] = []
   let call: Readable
   const readStream = () => {

@@ -18,7 +18,7 @@ const slowLog = () => {
   return { growth, completeReads, sharedReads }
 }
 
-describe('shared log reads', () => {
+describe('sharing log reads between subscribers', () => {
   it('reads the log only once for two subscribers at the same position', async () => {
     const { completeReads, sharedReads } = slowLog()
     const both = [sharedReads.read(3n), sharedReads.read(3n)]
@@ -37,7 +37,7 @@ describe('shared log reads', () => {
     expect([(await early).events.length, (await late).events.length]).toEqual([0, 1])
   })
 
-  it('reuses a batch of the maximum size even after new events are appended', async () => {
+  it('reuses a full batch even after new events have been appended', async () => {
     const { growth, completeReads, sharedReads } = slowLog()
     const first = sharedReads.read(3n)
     completeReads[0]!(maxEventsPerBatch)

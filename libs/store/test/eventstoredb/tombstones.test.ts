@@ -6,7 +6,7 @@ import { esdbTestServers } from './test-servers.js'
 import { useEsdbDoubles } from './support.js'
 
 /** A hard delete leaves a tombstone in the log. The store hides it, but the server counts it against a read's limit. */
-describe.each(esdbTestServers)('permanently deleted streams on $name', (engine) => {
+describe.each(esdbTestServers)('reading a log with permanently deleted streams on $name', (engine) => {
   const server = engine.use()
   const { store: openStore } = useEsdbDoubles()
 

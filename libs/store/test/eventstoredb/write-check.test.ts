@@ -7,7 +7,7 @@ const { start, store: openStore } = useEsdbDoubles()
 
 describe('assertWritable on EventStoreDB', () => {
   it.each(['denied', 'unavailable'] as const)(
-    'fails while appends are %s, then succeeds repeatedly without storing more than one test event',
+    'fails while appends are %s, succeeds afterward, and stores at most one test event across repeated calls',
     async (kind) => {
       const double = await start()
       const store = await openStore(double, { retryForMs: 100 })

@@ -96,7 +96,7 @@ describe('the embedded projection engine', () => {
     ])
   })
 
-  it('retries a projection that timed out because it did not get CPU time', async () => {
+  it('retries a projection that timed out only because it was waiting for the CPU', async () => {
     // This blocks the thread without using CPU time.
     const still = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
     await appendEvents(1)

@@ -72,7 +72,7 @@ const findUnsupportedFeatures = (source: string): string[] => {
   return found
 }
 
-describe('JavaScript compatibility with EventStoreDB 22.10', () => {
+describe('the check for JavaScript compatibility with EventStoreDB 22.10', () => {
   it.each(projectionDefinitions.map((definition) => [definition.name, definition.source]))(
     'finds no unsupported features in %s',
     (_, source) => {

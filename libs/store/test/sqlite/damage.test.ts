@@ -111,7 +111,7 @@ describe('a file that was closed cleanly', () => {
     utimesSync(path, mtime, mtime)
   }
 
-  it('opens without a full integrity check, and fails once the background check finds corruption', async () => {
+  it('opens without a full integrity check, but starts failing if the background check finds corruption', async () => {
     const path = await createFilledStore()
     corruptSilently(path)
     const logged: string[] = []
@@ -122,7 +122,7 @@ describe('a file that was closed cleanly', () => {
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
   })
 
-  it('gets a full integrity check on opening if it has since been replaced by another file', async () => {
+  it('gets a full integrity check when it is opened if another file has replaced it in the meantime', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     alter(other, `UPDATE events SET type = 'Other' WHERE position = 8`)
     for (const suffix of ['', '-head']) {
@@ -157,7 +157,7 @@ describe('a large file', () => {
   })
 })
 
-describe('corruption while the store is open', () => {
+describe('the store, when its file is corrupted while open', () => {
   it.each([
     ['an altered event in a stream', (path: string) => alter(path, `UPDATE events SET id = 'x' WHERE position = 8`), 'stream'],
     ['an altered event in the log', (path: string) => alter(path, `UPDATE events SET stream = 'room-9' WHERE position = 8`), 'log'],
@@ -177,7 +177,7 @@ describe('corruption while the store is open', () => {
 })
 
 describe('corruption found by a reader thread', () => {
-  it('makes the writer reject appends too', async () => {
+  it('also causes the writer to reject appends', async () => {
     const path = await createFilledStore()
     const logged: string[] = []
     const store = createSqliteEventStore(await openStoreFile(path), { logger: collectMessages(logged) })

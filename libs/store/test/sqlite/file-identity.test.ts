@@ -26,7 +26,7 @@ const openForTest = async (makeLink = false) => {
   return { directory, path, link, logged, store }
 }
 
-describe('a database file that is deleted or moved while the store is open', () => {
+describe('the store, when its database file is deleted or moved while open', () => {
   it.each<{ name: string; lose: (path: string, link: string) => void; expectedMessage: RegExp; linked?: boolean }>([
     { name: 'deleted', lose: (path) => rmSync(path), expectedMessage: /store\.db was deleted, .*See docs\/how-to/ },
     { name: 'moved', lose: (path) => renameSync(path, `${path}.old`), expectedMessage: /store\.db was deleted, moved/ },

@@ -14,8 +14,8 @@ const openForTest = async () => {
   return { directory, path, store }
 }
 
-describe('the SQLite store file', () => {
-  it('can be read by an ordinary SQLite client while the store is open, with one row per event', async () => {
+describe('the SQLite store', () => {
+  it('has one row per event, which an ordinary SQLite client can read while the store is open', async () => {
     const { path, store } = await openForTest()
     const metadata = { occurredAt: '2026-03-26T17:29:16.000Z', recordedAt: '2026-03-26T17:29:17.123Z', source: 'callback' }
     const moved = numberedEvent(0, { type: 'OwnerChanged', data: { roomId: 'räume/1', to: 'bob' }, metadata })

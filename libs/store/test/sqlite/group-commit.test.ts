@@ -83,7 +83,7 @@ describe('the write queue', () => {
   })
 })
 
-describe('when the disk is full', () => {
+describe('the store, when the disk is full', () => {
   it('rejects the whole commit, keeps serving reads, and recovers once there is space', async () => {
     const { store, db } = await openForTest()
     await appendOk(store, 'room-1', [large(0)], 'noStream')
@@ -130,7 +130,7 @@ describe('when the disk is full', () => {
   })
 })
 
-describe('when another program holds the write lock', () => {
+describe('the store, when another program holds the write lock', () => {
   it('throws StoreUnavailableError, and recovers once the lock is released', async () => {
     const { path, store } = await openForTest()
     using other = new DatabaseSync(path)

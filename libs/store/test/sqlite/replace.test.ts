@@ -28,7 +28,7 @@ describe('replacing the database file while other threads use it', () => {
     expect(onChecked).toHaveBeenCalledWith(undefined)
   })
 
-  it('makes the integrity check throw, instead of reporting corruption, if the file is locked or missing', async () => {
+  it('makes the integrity check throw an error rather than report corruption if the file is locked or missing', async () => {
     const path = await createFilledStore()
     using holder = new DatabaseSync(path)
     holder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
@@ -47,7 +47,7 @@ describe('replacing the database file while other threads use it', () => {
     expect(await collect(store.readAll())).toHaveLength(40)
   })
 
-  it('makes queries on a connection to the old file fail with an error that says to reopen the file', async () => {
+  it('causes queries on the old file to fail with an error that tells the caller to reopen it', async () => {
     const path = await createFilledStore()
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())

@@ -122,7 +122,7 @@ describe('compacting the store', () => {
     expect(await collect(again.readAll())).toEqual(all)
   })
 
-  it('is aborted and deletes its copy when the store is closed', async () => {
+  it('is aborted when the store is closed, and deletes its temporary copy of the database', async () => {
     const { path, store } = await openForTest()
     await fill(store, 60, 60)
     const onRejected = vi.fn<() => void>()

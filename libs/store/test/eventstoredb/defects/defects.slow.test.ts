@@ -61,7 +61,7 @@ describe('client defect: all clients in a process share one map of pending batch
     ['without TLS', {}],
     ['with TLS and no user', { tls: true }],
     ['with TLS and a user', { tls: true, users: { me: { password: 'mine', groups: ['$admins'] } } }],
-  ])('keeps one store working when another store loses its server connection (%s)', async (_, options) => {
+  ])('does not affect a store when another store loses its server connection (%s)', async (_, options) => {
     const [healthy, dying] = [await start(options), await start(options)]
     const url = (double: typeof healthy) => ('users' in options ? double.urlAs('me', 'mine') : double.url)
     const [healthyStore, dyingStore] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { retryForMs: 100 })]
@@ -137,7 +137,7 @@ describe('client defect: an open client keeps the process alive', () => {
   })
 })
 
-describe('client defects reported in older versions: leaks, bursts, and restarts', () => {
+describe('the store, in scenarios that caused leaks or errors in older client versions', () => {
   it('leaves no calls open when reads are abandoned', async () => {
     const double = await start()
     const store = await openStore(double)

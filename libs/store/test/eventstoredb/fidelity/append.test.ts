@@ -72,7 +72,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, make(id), expected, path)).toEqual(wrong(stream, expected, 0n))
     })
 
-    it('writes both events when a new event is followed by a duplicate and the expected revision is "any"', async () => {
+    it('writes both events when the expected revision is "any" and a new event is followed by a duplicate', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)
@@ -124,7 +124,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     })
   })
 
-  it('returns the same log position for an append and its retry, with equal commit and prepare positions', async () => {
+  it('returns the same log position for an append and its retry, and the commit and prepare positions are equal', async () => {
     const stream = createUniqueStreamName()
     const events = [createClientEvent(0), createClientEvent(1), createClientEvent(2)]
     const first = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })

@@ -23,7 +23,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
   }
 
   describe('a soft delete', () => {
-    it('hides the stream from readers, and the next append continues from the last revision', async () => {
+    it('hides the stream from readers, but lets the next append continue from the last revision', async () => {
       const stream = await streamOf(3)
       expect(await captureOutcome(raw.client.deleteStream(stream))).toMatchObject({ position: { commit: expect.any(BigInt) } })
       expect(await raw.numbers(stream)).toEqual(missing(stream))

@@ -11,7 +11,7 @@ const message = (call: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   )
 
-describe.each(esdbTestServers)('projections on $name', (engine) => {
+describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
   const raw = useRawClient(engine)
   const status = async (name: string) => (await raw.client.getProjectionStatus(name)).status
 
@@ -85,7 +85,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     )
   })
 
-  it('rejects deleting a running projection, and keeps its state when it is disabled and enabled again', async () => {
+  it('does not allow a running projection to be deleted, and keeps the state when a projection is disabled and re-enabled', async () => {
     const { name, room } = await begin(sum)
     await raw.append(room, [createClientEvent(1)], NO_STREAM)
     await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 }), soon)

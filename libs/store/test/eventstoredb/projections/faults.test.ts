@@ -10,7 +10,7 @@ import {
 
 const pollOptions = { timeout: 60_000, interval: 20 }
 
-describe.each(esdbTestServers)('faulted projections on $name', (server) => {
+describe.each(esdbTestServers)('the projection manager, when a projection faults on $name', (server) => {
   const bench = useProjectionWorkbench(server.use())
 
   it('reports the cause of a fault, and resumes once a fixed source is deployed', async () => {

@@ -45,7 +45,7 @@ describe('parsing the status of a projection', () => {
   })
 })
 
-describe('a rejected projection request', () => {
+describe('the handling of a rejected projection request', () => {
   it.each([
     [grpcError(2, 'UNKNOWN: Envelope callback expected Updated, received Conflict instead'), 'Conflict'],
     [grpcError(2, 'UNKNOWN: Envelope callback expected Statistics, received NotFound instead'), 'NotFound'],
@@ -67,11 +67,11 @@ describe('a rejected projection request', () => {
     ['NotAuthorized', /EVENT_STORE_URL.*\$admins/],
     ['NotFound', /EVENT_STORE_URL.*Restart the service/],
     ['Conflict', /EVENT_STORE_URL.*Conflict/],
-  ] as const)('has an error message that names EVENT_STORE_URL and explains the reason %s', (reason, message) => {
+  ] as const)('produces an error message that names EVENT_STORE_URL and explains the reason %s', (reason, message) => {
     expect(String(new ProjectionRequestRejectedError(reason))).toMatch(message)
   })
 
-  it('throws ProjectionRequestRejectedError, whereas a connection error is rethrown unchanged', () => {
+  it('throws ProjectionRequestRejectedError, but rethrows a connection error unchanged', () => {
     expect(() => rethrowProjectionError(grpcError(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejectedError)
     const unavailable = grpcError(14, 'unavailable')
     expect(() => rethrowProjectionError(unavailable)).toThrow(unavailable)

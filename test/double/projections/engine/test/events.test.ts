@@ -4,7 +4,7 @@ import { project } from './run.js'
 const counting = '.when({ $any: function (s, e) { s.seen = (s.seen || []).concat(e.eventType) } })'
 
 describe('EventStoreDB compatibility: the event source of a projection', () => {
-  it('matches fromCategory exactly against the part of the stream name before the first dash', () => {
+  it('matches the fromCategory argument exactly against the stream name up to the first dash', () => {
     const run = project(`fromCategory('room')${counting}`)
     run.feed(
       { stream: 'room-a-b', type: 'A' },

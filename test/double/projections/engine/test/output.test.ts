@@ -61,7 +61,7 @@ describe('EventStoreDB compatibility: a projection that emits events', () => {
 })
 
 describe('EventStoreDB compatibility: a projection that produces results', () => {
-  it('writes a result only when it has changed, and after any events that the handler emitted', () => {
+  it('writes a result only when it has changed, and writes it after any events that the handler emitted', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v; emit('out', 'Said', {}) } }).outputState()`)
     run.feed({ type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 2 } })
     expect(run.emitted.map(({ stream, type, data }) => [stream, type, data])).toEqual([

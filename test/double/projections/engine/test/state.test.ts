@@ -67,7 +67,7 @@ describe('EventStoreDB compatibility: the projection state', () => {
     expect(run.stateOf()).toEqual({ big: '12345678901234567890', later: {} })
   })
 
-  it.each(['NaN', 'Infinity', '-Infinity'])('faults the projection if a nested property of the state is %s', (value) => {
+  it.each(['NaN', 'Infinity', '-Infinity'])('causes a projection fault if a nested property is %s', (value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.deep = [{ n: ${value} }] } })`)
     expect(() => run.feed({})).toThrow(`state holds ${value} at n`)
   })
@@ -75,7 +75,7 @@ describe('EventStoreDB compatibility: the projection state', () => {
   it.each([
     ['function', 'function () {}'],
     ['symbol', 'Symbol()'],
-  ])('faults the projection if the state contains a %s, which cannot be restored from JSON', (kind, value) => {
+  ])('causes a projection fault if it contains a %s, which cannot be restored from JSON', (kind, value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.x = ${value} } })`)
     expect(() => run.feed({})).toThrow(`state holds a ${kind} at x`)
   })
@@ -134,7 +134,7 @@ describe('EventStoreDB compatibility: a partitioned projection', () => {
 })
 
 describe('EventStoreDB compatibility: a running projection', () => {
-  it('faults with the error and the event when a handler throws', () => {
+  it('faults when a handler throws, and reports the error and the event', () => {
     const run = project(`fromAll().when({ Happened: function () { null.x } })`)
     expect(() => run.feed({ stream: 'room-9' })).toThrow(/TypeError: .*event 0@room-9, Happened/)
   })
