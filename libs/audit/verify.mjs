@@ -30,8 +30,8 @@ var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__ge
 }) : target, mod));
 // libs/formats/src/decode-text.ts
 /**
-* Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. If the file has no byte order mark, its first character must be
-* ASCII. In UTF-16, an ASCII character contains a zero byte, whose position reveals the byte order.
+* Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. Without a byte order mark, the encoding is detected from the first
+* character, which must be ASCII. In UTF-16, an ASCII character contains a zero byte, and the position of that byte reveals the byte order.
 */
 var decodeText = (bytes) => {
 	const [first, second] = bytes;
@@ -702,7 +702,7 @@ var createIncrementalTree = (size = 0, readNode) => {
 	const peaks = getPeakIndexes(size).map((index) => readNode(index));
 	return {
 		size: () => size,
-		/** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it fills. */
+		/** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it completes. */
 		append: (leafHash) => {
 			const nodes = [leafHash];
 			for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop(), nodes.at(-1)));
@@ -1069,11 +1069,11 @@ var parseErasureRecord = ({ data, metadata }) => {
 };
 /**
 * Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
-* erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
+* erasure are selected too, regardless of the type, time, and account filters. These records prove that the change was an erasure and not
 * tampering. Restore records are always selected.
 */
 var createExportSelector = (filter) => {
-	/** Maps the ID of each erasure that affected a selected event to a flag. The flag is true once that erasure's record is selected too. */
+	/** The IDs of the erasures that affected a selected event. The value is true once the record of that erasure has been selected too. */
 	const hasRecordByErasureId = /* @__PURE__ */ new Map();
 	const erasuresOfRestores = /* @__PURE__ */ new Set();
 	const isRequiredErasureRecord = (event) => {
@@ -1127,7 +1127,7 @@ var formatLeafDigestLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
 /** The length in bytes of a truncated leaf hash (a "hint"). The last line of an export lists one for each event. */
 var hintSize = 4;
 /** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
-var createLeafHashPrefixList = () => {
+var createLeafHashPrefixCollector = () => {
 	let buffer = new Uint8Array(1024 * hintSize);
 	let length = 0;
 	return {
@@ -1169,8 +1169,8 @@ var findFirstLeafDifference = (listed, found) => {
 var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
 // libs/audit/src/export/verify/parse-line.ts
 /**
-* Parses one line of an export. The line must be formatted exactly as the ledger writes it, or as `JSON.stringify` writes it after
-* parsing. Otherwise, bytes could be changed without changing the parsed value.
+* Parses one line of an export. The line must match either the ledger's own formatting or the output of `JSON.stringify` for the parsed
+* value. If other formatting were accepted, someone could change bytes in the line without being detected.
 */
 var parseExportLine = (bytes) => {
 	const text = decodeUtf8(bytes) ?? "";
@@ -1514,11 +1514,11 @@ var englishMessages = {
 	"erased-before": "{count} events were erased before {date}.",
 	continues: "The export is consistent with the older checkpoint, which covers {older} events.",
 	restored: "{restore}.",
-	"restored-without": "{restore}. The ledger no longer extends its signed checkpoint of {size} events.",
-	"lost-permanently": "Warning: {range} are permanently missing. Restore {number} records the loss.",
-	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. Restore {number} records the loss.",
-	"room-with-gaps": "Warning: the export lacks revisions of this room, because the store removed them.",
-	"loss-elsewhere": "Warning: the ledger has lost events of other streams and has stopped signing. This export ends at the last checkpoint before that.",
+	"restored-without": "{restore}. The ledger is no longer consistent with its signed checkpoint of {size} events.",
+	"lost-permanently": "Warning: {range} are permanently missing. The loss is documented in restore {number}.",
+	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. The loss is documented in restore {number}.",
+	"room-with-gaps": "Warning: some revisions of this room are missing from the export, because the store removed them.",
+	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
@@ -1609,7 +1609,7 @@ var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" })
 * Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
 * could have affected a checkpoint of that size.
 */
-var attributeMismatchToBackupRestore = (problem, olderSize, restores) => {
+var explainMismatchWithRestore = (problem, olderSize, restores) => {
 	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
 	const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity));
 	const restore = cause ?? candidates.at(-1);
@@ -1623,8 +1623,9 @@ var attributeMismatchToBackupRestore = (problem, olderSize, restores) => {
 	};
 };
 /**
-* Adds the restore that may have lost an older checkpoint that could not be compared. That is certain only for the checkpoint that the
-* record names, because another checkpoint of a similar size may have been signed after the restore.
+* Extends the message that says an older checkpoint could not be compared, by naming the restore in which that checkpoint may have been
+* lost. The loss is certain only if the restore record names that exact checkpoint, because a checkpoint of a similar size may have been
+* signed after the restore.
 */
 var addRestoreAsPossibleCause = (problem, older, restores) => {
 	const cause = restores.find(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
@@ -1771,7 +1772,7 @@ var scanExport = async (lines, findings, olderSize) => {
 	const hasher = createSha256Hasher();
 	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
-	const hints = createLeafHashPrefixList();
+	const hints = createLeafHashPrefixCollector();
 	const tree = createIncrementalTree();
 	let olderRoot = olderSize === 0 ? tree.root() : void 0;
 	let head;
@@ -1781,8 +1782,8 @@ var scanExport = async (lines, findings, olderSize) => {
 	let isExport = false;
 	const restores = [];
 	/**
-	* The lines at which a stream skips revisions. They are reported only at the end, because a restore record later in the file may account
-	* for them.
+	* The lines at which a stream skips revisions. These gaps are reported only after the whole file has been read, because a later restore
+	* record may explain them.
 	*/
 	let gaps = [];
 	let hasAcknowledgedGaps = false;
@@ -1988,7 +1989,7 @@ var checkContinuation = (findings, scan, current, older) => {
 				size: current.size
 			}
 		};
-		return findings.add("inconsistent", attributeMismatchToBackupRestore(problem, size, scan.restores));
+		return findings.add("inconsistent", explainMismatchWithRestore(problem, size, scan.restores));
 	}
 	const isConsistent = extendsCheckpoint(scan, current, older);
 	if (isConsistent === void 0) {
@@ -1997,7 +1998,7 @@ var checkContinuation = (findings, scan, current, older) => {
 			values: { older: size }
 		};
 		findings.add("not-compared", addRestoreAsPossibleCause(problem, older, scan.restores));
-	} else if (!isConsistent) findings.add("inconsistent", attributeMismatchToBackupRestore({
+	} else if (!isConsistent) findings.add("inconsistent", explainMismatchWithRestore({
 		code: "events-rewritten",
 		values: { older: size }
 	}, size, scan.restores));

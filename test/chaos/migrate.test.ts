@@ -108,7 +108,7 @@ it(
       expect(await run.ended).toEqual({
         code: null,
         stdout: '',
-        stderr: expect.stringMatching(/^(?:(?:Counting|Comparing the target|Copying): \d+ .*events, \d+\/s\n)+$/),
+        stderr: expect.stringMatching(/^(?:(?:Counting|Comparing the target with the source|Copying): \d+ .*events, \d+\/s\n)+$/),
       })
     }
     const { code, stdout, stderr } = await runMigration(`sqlite:${file}`, target.url).ended

@@ -12,7 +12,7 @@ import {
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
 import { logger } from './logger.js'
-import { checkAccount, readAccounts, type AccountFileEntry } from './read-accounts.js'
+import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 import { openLocalLedger, checkStoreExists } from './stores.js'
@@ -82,7 +82,7 @@ const listAccounts = async (account: string | undefined, { file, reason, dryRun 
   if ((account === undefined) === (file === undefined)) {
     throw new UserError('Specify either an account or --file.')
   }
-  const problem = account === undefined ? undefined : checkAccount(account)
+  const problem = account === undefined ? undefined : validateAccountId(account)
   if (problem !== undefined) {
     throw new UserError(`The account ${problem}.`)
   }
@@ -137,6 +137,6 @@ const explainRejection = ({ refused, roomIds }: { readonly refused: string; read
     return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
   }
   return refused === 'admin-account'
-    ? 'The account is LIVE_ADMIN_ACCOUNT, which is the operator of every command. It cannot be erased.'
+    ? 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.'
     : reasonProblem
 }

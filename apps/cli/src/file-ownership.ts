@@ -15,14 +15,14 @@ const isRoot = (): boolean => process.geteuid?.() === rootUserId
  * service, so they are transferred to the service's user afterward. This happens even if the command fails or is interrupted.
  * @param otherFiles additional files that the command writes, besides the files in the settings
  */
-export const withPreservedOwnership = async <Result>(
+export const withPreservedFileOwnership = async <Result>(
   command: () => Promise<Result>,
   otherFiles: readonly string[] = [],
 ): Promise<Result> => {
   if (!isRoot()) {
     return command()
   }
-  const restoreOwnership = snapshotOwnership(otherFiles)
+  const restoreOwnership = snapshotFileOwnership(otherFiles)
   const onSignal = (signal: NodeJS.Signals): void => {
     restoreOwnership()
     // Adding a listener stops the signal from ending the process. Send the signal again, unless another listener handles it.
@@ -43,7 +43,7 @@ export const withPreservedOwnership = async <Result>(
  * Records the owner and mode of the service's files, if this process runs as root.
  * @returns a function that restores the owner and mode of replaced files, and transfers new files to the ledger's owner
  */
-export const snapshotOwnership = (otherFiles: readonly string[] = []): (() => void) => {
+export const snapshotFileOwnership = (otherFiles: readonly string[] = []): (() => void) => {
   const settings = isRoot() ? tryReadSettings() : undefined
   if (!settings) {
     return () => undefined

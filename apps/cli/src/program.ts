@@ -12,10 +12,10 @@ const lazy =
   <Args extends readonly unknown[]>(load: () => Promise<(...args: Args) => unknown>, userErrorExitCode?: number) =>
   async (...args: Args): Promise<void> => {
     const { runCommand } = await import('./run-command.js')
-    const { withPreservedOwnership } = await import('./file-ownership.js')
+    const { withPreservedFileOwnership } = await import('./file-ownership.js')
     const { applyConfiguredProxy } = await import('./settings.js')
     await applyConfiguredProxy()
-    await runCommand(() => withPreservedOwnership(async () => (await load())(...args)), userErrorExitCode)
+    await runCommand(() => withPreservedFileOwnership(async () => (await load())(...args)), userErrorExitCode)
   }
 
 const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as { readonly version: string }
@@ -83,7 +83,7 @@ export const createProgram = (): Command => {
     .addOption(
       new Option(
         '--mentions <policy>',
-        'what to do with the account in room IDs and text (default: replace if the account has at least 8 bytes, otherwise keep)',
+        'how to handle the account ID in room IDs and free text (default: replace if the ID is at least 8 bytes long, otherwise keep)',
       ).choices(['replace', 'keep']),
     )
     .option('--dry-run', 'show the counts, mentions, and blockers without erasing anything')
@@ -199,7 +199,7 @@ export const createProgram = (): Command => {
   const webhookAction = (name: keyof typeof Webhooks) =>
     lazy(async () => (await import('./webhooks.js'))[name] as (...args: unknown[]) => unknown)
   addWebhookCommand('list', 'List the webhooks that the API key can access').action(webhookAction('listWebhooks'))
-  addWebhookCommand('show <name>', 'Show the status of a webhook, its recent responses, and any rooms with blocked deliveries').action(
+  addWebhookCommand('show <name>', 'Show the status of a webhook, its recent responses, and any rooms whose deliveries are blocked').action(
     webhookAction('showWebhook'),
   )
   addWebhookCommand('set <name>', 'Create a webhook and print its signing secret')

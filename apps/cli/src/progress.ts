@@ -7,7 +7,7 @@ export type ProgressCallback = (count?: number) => void
  * Runs one step of a command and shows its progress, starting with the first completed item.
  * @param total the number of items, or undefined if it is unknown
  */
-export type RunWithProgress = <Result>(
+export type ProgressRunner = <Result>(
   name: string,
   total: number | undefined,
   work: (advance: ProgressCallback) => Promise<Result>,
@@ -22,7 +22,7 @@ const lineIntervalMs = 5_000
  * @param unitSize how many counted items make up one unit, such as 1024 for kB
  */
 export const createProgressReporter =
-  (stream: NodeJS.WriteStream, unit = 'events', unitSize = 1): RunWithProgress =>
+  (stream: NodeJS.WriteStream, unit = 'events', unitSize = 1): ProgressRunner =>
   async (name, total, work) => {
     const startedAt = performance.now()
     const totalUnits = total === undefined ? undefined : Math.ceil(total / unitSize)

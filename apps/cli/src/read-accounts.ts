@@ -12,7 +12,7 @@ export interface AccountFileEntry {
 }
 
 /** Returns what is wrong with an account ID, or undefined if it is valid. */
-export const checkAccount = (account: string): string | undefined => {
+export const validateAccountId = (account: string): string | undefined => {
   if (account === '') {
     return 'is empty'
   }
@@ -42,7 +42,7 @@ export const readAccounts = async (file: string): Promise<readonly AccountFileEn
     if (account === '' || linesByAccount.has(account)) {
       continue
     }
-    const problem = checkAccount(account)
+    const problem = validateAccountId(account)
     if (problem !== undefined) {
       throw new UserError(`Line ${index + 1} of ${file} ${problem}, so nothing was erased. The file must have one account per line.`)
     }

@@ -1,5 +1,5 @@
 import { rotateKeyFile } from '#audit'
-import { withPreservedOwnership } from './file-ownership.js'
+import { withPreservedFileOwnership } from './file-ownership.js'
 import { print, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 
@@ -10,7 +10,7 @@ import { loadServeSettings } from './settings.js'
 export const rotateKey = async ({ key, removeOld = false }: { readonly key?: string; readonly removeOld?: boolean }): Promise<void> => {
   const { audit, ledgerOrigin } = loadServeSettings()
   const file = key ?? audit.signingKeyFile
-  const rotated = await withPreservedOwnership(
+  const rotated = await withPreservedFileOwnership(
     () => rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld }),
     [file],
   )

@@ -16,7 +16,7 @@ export interface ServiceFailure {
 }
 
 /** A command-line value and the name of its option. The name is used in error messages. */
-export type OptionValue<Option extends string> = readonly [option: Option, value: string]
+export type NamedOptionValue<Option extends string> = readonly [option: Option, value: string]
 
 export type ServiceClient = ReturnType<typeof createServiceClient>
 
@@ -29,8 +29,8 @@ type Problem = { readonly type?: string; readonly title?: string; readonly detai
  * @throws UserError if the URL or the key is invalid
  */
 export const createServiceClient = (
-  url: OptionValue<'--url' | '--service'>,
-  key: OptionValue<'--key-file' | '--key-env'>,
+  url: NamedOptionValue<'--url' | '--service'>,
+  key: NamedOptionValue<'--key-file' | '--key-env'>,
   scope: string,
 ) => {
   const baseUrl = parseUrlOption(url)
@@ -113,7 +113,7 @@ export const sendJsonRequest = (
  * Parses an option's value as an HTTP URL and removes trailing slashes.
  * @throws UserError that names the option if the URL is invalid
  */
-export const parseUrlOption = ([option, text]: OptionValue<string>): string => {
+export const parseUrlOption = ([option, text]: NamedOptionValue<string>): string => {
   const url = URL.parse(text)
   if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash) {
     throw new UserError(`${option} must be a URL such as http://127.0.0.1:3000`)
@@ -135,7 +135,7 @@ const assertValidProxySettings = (): void => {
   }
 }
 
-const readSecret = ([option, source]: OptionValue<string>): string => {
+const readSecret = ([option, source]: NamedOptionValue<string>): string => {
   const text = (option === '--key-env' ? (process.env[source] ?? '') : readFileOption([option, source])).trim()
   // Users often pass `API_KEYS_FILE` by mistake. It is a JSON array that contains hashes, not secrets.
   if (!/^[\x21-\x7e]+$/.test(text) || text.startsWith('[')) {
@@ -148,7 +148,7 @@ const readSecret = ([option, source]: OptionValue<string>): string => {
  * Reads the text file that an option refers to.
  * @throws UserError that names the option if the file cannot be read
  */
-export const readFileOption = ([option, file]: OptionValue<string>): string => {
+export const readFileOption = ([option, file]: NamedOptionValue<string>): string => {
   try {
     return decodeText(readFileSync(file))
   } catch (error) {

@@ -9,7 +9,7 @@ import {
   type TrustedKeyLookup,
   type ExportVerdict,
 } from '#audit/export/verify'
-import type { ProgressCallback, RunWithProgress } from './progress.js'
+import type { ProgressCallback, ProgressRunner } from './progress.js'
 import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
 import { readFileOption } from './service-client.js'
 
@@ -21,7 +21,7 @@ export interface VerifyOptions {
   readonly allowUnsealed?: boolean | undefined
 }
 
-const withoutProgress: RunWithProgress = (_name, _total, work) => work(() => {})
+const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => {})
 
 /**
  * Runs `room-ledger verify`. Returns exit code 0 if the export is verified, and 1 if verification fails.

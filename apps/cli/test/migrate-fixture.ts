@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend, RecordedEvent } from '#store'
-import type { RunWithProgress } from '../src/progress.js'
+import type { ProgressRunner } from '../src/progress.js'
 
-export const withoutProgress: RunWithProgress = (_name, _total, work) => work(() => undefined)
+export const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => undefined)
 
 export const createTestEvent = (n: number, extra: Partial<EventToAppend> = {}): EventToAppend => ({
   id: randomUUID(),

@@ -37,7 +37,7 @@ describe('the tracer, when the collector is failing', () => {
     await opened.close()
     expect(log).toEqual([
       expect.stringMatching(/^warn: Could not send traces to .*\(400\)/),
-      expect.stringMatching(/^info: Sending traces to .* again/),
+      expect.stringMatching(/^info: Resumed sending traces to /),
     ])
   })
 

@@ -17,7 +17,7 @@ export interface ConcurrencySlot {
   readonly holdDuring: <Result>(work: Promise<Result>) => Promise<Result>
 }
 
-export interface LimitReached {
+export interface LimitReachedResult {
   readonly acquired: false
   /** The limit that was reached. If several were reached, this is the first one in the order listed here. */
   readonly limit: 'maxPerKey' | 'maxTotal' | 'maxWeight'
@@ -41,7 +41,7 @@ export class ConcurrencyLimiter {
   }
 
   /** Acquires a slot, which the caller must release. If no slot is available, returns the limit that was reached instead. */
-  tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): ConcurrencySlot | LimitReached {
+  tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): ConcurrencySlot | LimitReachedResult {
     const inFlightForKey = this.#inFlightByKey.get(key) ?? 0
     if (inFlightForKey >= this.#limits.maxPerKey) {
       return { acquired: false, limit: 'maxPerKey' }

@@ -3,9 +3,9 @@
  * periodic background tasks. Each file can be read on its own; `keyed-mutex.ts` is a good place to start.
  */
 export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'
-export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReached, type ConcurrencySlot } from './concurrency-limiter.js'
+export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReachedResult, type ConcurrencySlot } from './concurrency-limiter.js'
 export { forEachConcurrent } from './for-each-concurrent.js'
 export { createKeyedBatcher } from './keyed-batcher.js'
 export { KeyedMutex } from './keyed-mutex.js'
-export { mapInSlices, yieldIfBusy } from './time-slices.js'
+export { mapWithoutBlocking, yieldIfBusy } from './time-slices.js'
 export { PeriodicTask, type PeriodicTaskOptions } from './periodic-task.js'

@@ -28,7 +28,7 @@ export const yieldIfBusy = async (): Promise<void> => {
 const itemsPerStep = 20
 
 /** Works like `Array.prototype.map`, but does not block the event loop if the list is long. */
-export const mapInSlices = async <Item, Result>(
+export const mapWithoutBlocking = async <Item, Result>(
   items: readonly Item[],
   convert: (item: Item, index: number) => Result,
 ): Promise<Result[]> => {

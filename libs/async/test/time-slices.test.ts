@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { mapInSlices, yieldIfBusy } from '../src/index.js'
+import { mapWithoutBlocking, yieldIfBusy } from '../src/index.js'
 
 const useUpTimeSlice = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
 
@@ -27,7 +27,7 @@ it('maps a long list in order without blocking the event loop', async () => {
   let hasOtherWorkRun = false
   setImmediate(() => (hasOtherWorkRun = true))
   useUpTimeSlice()
-  const results = await mapInSlices(numbers, (number, index) => ({ sum: number + index, hasOtherWorkRun }))
+  const results = await mapWithoutBlocking(numbers, (number, index) => ({ sum: number + index, hasOtherWorkRun }))
   expect(results.map(({ sum }) => sum)).toEqual(numbers.map((number) => 2 * number))
   expect(results.at(-1)).toMatchObject({ hasOtherWorkRun: true })
 })

@@ -5,7 +5,7 @@ export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/che
 export {
   acknowledgeRestoreHint,
   CheckpointRefusedError,
-  isLostInRestore,
+  wasCheckpointLostInRestore,
   toSigningRefusal,
   type SigningRefusal,
   type SignedTreeHead,

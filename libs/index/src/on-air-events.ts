@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { getLifeWindow, parseOnAirStreamName, type LifeTimes, type OnAirEvent } from '#room'
+import { getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
 import type { RecordedEvent } from '#store'
 import { parseViewColumn } from './paging.js'
 
@@ -39,11 +39,11 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
       }
       return event
     },
-    readLife: (roomId: string, life: LifeTimes): readonly OnAirEvent[] => {
+    readLife: (roomId: string, life: RoomLifeBounds): readonly OnAirEvent[] => {
       if (!mayHaveEvents) {
         return []
       }
-      const { from = '', to = endOfTime } = getLifeWindow(life)
+      const { from = '', to = endOfTime } = getTimeRangeOfLife(life)
       return selectEvents.all(roomId, from, to).map(parseViewColumn<OnAirEvent>)
     },
     remove: (roomId: string): void => {

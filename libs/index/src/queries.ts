@@ -23,7 +23,7 @@ export const activeRoomsSql = `SELECT room_id FROM rooms WHERE status = 'active'
  * Selects the rooms that an account may have owned. Do not pass `at` together with `knownAt`, because the stored ownership times may come
  * from events that were recorded after `knownAt`.
  */
-export const roomsPossiblyOwnedSql = `
+export const ownedRoomCandidatesSql = `
   SELECT room_id FROM named_owners
   WHERE account = :account AND room_id >= :from
     AND (:knownAt IS NULL OR known_at <= :knownAt)
@@ -63,7 +63,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
   )
   const countAllActive = db.prepare(`SELECT count(*) AS n FROM rooms WHERE status = 'active'`)
   const selectActiveAtOffset = db.prepare(`SELECT room_id FROM rooms WHERE status = 'active' ORDER BY room_id LIMIT 1 OFFSET ?`)
-  const selectPossiblyOwned = db.prepare(roomsPossiblyOwnedSql)
+  const selectPossiblyOwned = db.prepare(ownedRoomCandidatesSql)
   const selectUnreportedSummary = db.prepare(unreportedSql)
   const selectUnreportedChanges = db.prepare(unreportedListSql)
   return {

@@ -5,7 +5,7 @@ import type { AnomalyFilter, OperationFilter, RoomFilter, RoomSort } from '../sr
 import { anomalyConditions, anomalyOrder } from '../src/anomalies.js'
 import { operationConditions, buildRoomsQuery } from '../src/filters.js'
 import { buildPageSql } from '../src/paging.js'
-import { roomsPossiblyOwnedSql } from '../src/queries.js'
+import { ownedRoomCandidatesSql } from '../src/queries.js'
 import { roomIndexSchema } from '../src/schema.js'
 import { searchAccountsSql, searchRoomsSql } from '../src/search.js'
 
@@ -131,7 +131,7 @@ describe('the SQLite query plan', () => {
 
   it('uses the primary key, without sorting, to find the rooms that an account may have owned', () => {
     const parameters = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
-    const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(parameters)
+    const plan = db.prepare(`EXPLAIN QUERY PLAN ${ownedRoomCandidatesSql}`).all(parameters)
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])
   })
 })

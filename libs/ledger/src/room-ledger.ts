@@ -18,7 +18,7 @@ import {
 } from '#room'
 import { UnchangedRoomCache } from './drift/unchanged-checks.js'
 import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
-import { readEndedOperation } from './reading/room-as-of.js'
+import { readFinishedOperation } from './reading/room-as-of.js'
 import type { RoomTimeline } from './reading/timeline/room-timeline.js'
 import { TimelineCache } from './reading/timeline/timeline-cache.js'
 import type { Refusal } from './refusal.js'
@@ -149,7 +149,7 @@ export const createRoomLedger = (
       if (operation || !isCompacted(room)) {
         return operation
       }
-      return timelines.query(roomId, (timeline) => readEndedOperation(timeline, operationId))
+      return timelines.query(roomId, (timeline) => readFinishedOperation(timeline, operationId))
     },
 
     /**

@@ -21,7 +21,7 @@ export type { CallPermitResult, CallPermit } from './client/rate-limiter.js'
 export type { NewRoomInfo, UpdatableRoomInfo, VendorRoom } from './room-info.js'
 export {
   isRoomNotFound,
-  isRoomAlreadyOwned,
+  isRoomIdTakenByCaller,
   getProblemTypeForVendorCode,
   getRemedyForVendorCode,
   type VendorProblemType,

@@ -101,4 +101,4 @@ export const getRemedyForVendorCode = (code: number): string | undefined => code
 export const isRoomNotFound = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomAbsent
 
 /** Returns true if creating a room failed because the calling account already owns a room with that ID. */
-export const isRoomAlreadyOwned = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomIdTakenByOperator
+export const isRoomIdTakenByCaller = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomIdTakenByOperator

@@ -47,4 +47,4 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
 }
 
 /** Sends this thread's `fetch` requests through the proxy, including the requests that libraries make. */
-export const useProxyForFetch = (proxy: ProxySettings): void => setGlobalDispatcher(createDispatcher(proxy))
+export const setGlobalFetchProxy = (proxy: ProxySettings): void => setGlobalDispatcher(createDispatcher(proxy))

@@ -2,11 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { tryListening } from '#platform/settings'
+import { probeListenAddress } from '#platform/settings'
 
 it.runIf(process.platform !== 'win32')('closes the socket after checking that the address is available', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-listen-'))
   onTestFinished(() => rm(directory, { recursive: true }))
   const address = { path: join(directory, 'socket') }
-  expect([await tryListening(address), await tryListening(address)]).toEqual([undefined, undefined])
+  expect([await probeListenAddress(address), await probeListenAddress(address)]).toEqual([undefined, undefined])
 })

@@ -173,7 +173,7 @@ export interface TimeInterval {
 }
 
 /** An interval during which a field had one value. */
-export interface ValueSpan<V, T> extends TimeInterval {
+export interface FieldValuePeriod<V, T> extends TimeInterval {
   readonly value: V
   /**
    * The field's previous value. If the callback did not include a previous value, the value of the preceding span is used. If no callback
@@ -191,18 +191,18 @@ export interface ValueSpan<V, T> extends TimeInterval {
 }
 
 /** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
-export const getOwnerSpans = <T>(life: RoomLifeSpan<T>): readonly ValueSpan<string, T>[] =>
-  buildValueSpans(life, ({ summary }) => summary.to)
+export const getOwnerPeriodsInLife = <T>(life: RoomLifeSpan<T>): readonly FieldValuePeriod<string, T>[] =>
+  buildFieldValuePeriods(life, ({ summary }) => summary.to)
 
 /**
  * Splits a broadcast into intervals in which a field had a single value.
  * @param getValue Returns the value that an event reports for the field, if any.
  */
-const buildValueSpans = <V, T>(
+const buildFieldValuePeriods = <V, T>(
   { placed, earliestStart, end }: RoomLifeSpan<T>,
   getValue: (placed: RoomTimelineEntry<T>) => V | undefined,
-): readonly ValueSpan<V, T>[] => {
-  const spans: ValueSpan<V, T>[] = []
+): readonly FieldValuePeriod<V, T>[] => {
+  const spans: FieldValuePeriod<V, T>[] = []
   /** The last time at which the field's most recent value was confirmed. */
   let lastKnownAt = earliestStart
   for (const reportedBy of placed) {
@@ -271,7 +271,7 @@ const buildValueSpans = <V, T>(
   return spans
 }
 
-const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boolean): ValueSpan<unknown, unknown>['link'] => {
+const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boolean): FieldValuePeriod<unknown, unknown>['link'] => {
   if (type === 'RoomDestroyed') {
     return 'inferred'
   }
@@ -282,8 +282,10 @@ const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boole
 }
 
 /** True if an unreported change occurred between a span and the previous span of the same broadcast. */
-export const isAfterUnreportedChange = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
-  previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
+export const isAfterUnreportedChange = (
+  { link, from }: Pick<FieldValuePeriod<unknown, unknown>, 'link' | 'from'>,
+  previous: unknown,
+): boolean => previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
 
 /**
  * True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
@@ -306,8 +308,8 @@ const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unkn
 const explainsCheck = <V, T>(
   { at }: RoomTimelineEntry<T>,
   reportedFrom: V,
-  { reportedBy: check }: ValueSpan<V, T>,
-  spanBeforeCheck: ValueSpan<V, T> | undefined,
+  { reportedBy: check }: FieldValuePeriod<V, T>,
+  spanBeforeCheck: FieldValuePeriod<V, T> | undefined,
 ): boolean =>
   !hasExactChangeTime(check.summary) &&
   check.summary.type !== 'RoomDestroyed' &&
@@ -325,7 +327,7 @@ export const isWithinBounds = (at: string, { after, by }: TimeBounds): boolean =
 
 /** Returns the owner at the given time during a broadcast, or `null` if the owner is unknown. */
 const findOwnerInLife = <T>(life: RoomLifeSpan<T>, at: string): string | null =>
-  getOwnerSpans(life).findLast(({ since, sinceWithin }) => (since ?? sinceWithin!.by) <= at)?.value ?? null
+  getOwnerPeriodsInLife(life).findLast(({ since, sinceWithin }) => (since ?? sinceWithin!.by) <= at)?.value ?? null
 
 type Lives = readonly RoomLifeSpan<RecordedFact>[]
 
@@ -337,9 +339,9 @@ export interface UncertainPeriod extends UncertainField {
 /** Returns every period in which the value of a room field is unknown. Each period ends with the event that revealed the new value. */
 export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =>
   lives.flatMap((span, index) => {
-    const owners = getOwnerSpans(span)
+    const owners = getOwnerPeriodsInLife(span)
     const attributes = getObservedFields(span).flatMap((field) => {
-      const spans = buildValueSpans(span, ({ fact }) => getReportedInfo(fact)[field])
+      const spans = buildFieldValuePeriods(span, ({ fact }) => getReportedInfo(fact)[field])
       return findUncertainValues(field, spans)
     })
     const fields = [
@@ -353,7 +355,7 @@ export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =
   })
 
 /** Returns the periods in which a field's value is uncertain. Each change whose exact time is unknown produces one period. */
-const findUncertainValues = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
+const findUncertainValues = <V, T>(field: string, spans: readonly FieldValuePeriod<V, T>[]): readonly UncertainField[] =>
   spans.flatMap(({ value, sinceWithin }, index) => {
     const previous = spans[index - 1]
     return sinceWithin ? [{ field, candidates: previous ? [previous.value, value] : [value], ...sinceWithin }] : []
@@ -382,7 +384,7 @@ const findUncertainOwnerBetweenLives = (owner: string | null, next: RoomLifeSpan
     return []
   }
   const lastOwner = owner === null ? [] : [owner]
-  const [nextOwner] = getOwnerSpans(next)
+  const [nextOwner] = getOwnerPeriodsInLife(next)
   if (nextOwner?.sinceWithin) {
     return nextOwner.value === owner ? [] : [{ field: 'owner', candidates: [...lastOwner, nextOwner.value], ...nextOwner.sinceWithin }]
   }

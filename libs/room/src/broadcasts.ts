@@ -1,8 +1,8 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
-import { getOwnerSpans, groupByRoomLife, type RoomLifeSpan, type ValueSpan } from './as-of.js'
+import { getOwnerPeriodsInLife, groupByRoomLife, type RoomLifeSpan, type FieldValuePeriod } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, Statistics } from './events.js'
-import type { BroadcastOnAir } from './on-air/certain-time.js'
+import type { BroadcastOnAirSummary } from './on-air/certain-time.js'
 import type { OnAirPeriod } from './on-air/periods.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, getLifeStatistics } from './room.js'
@@ -40,7 +40,7 @@ export interface StoredBroadcast extends BroadcastFields {
   readonly onAirPeriods?: readonly OnAirPeriod[]
 }
 
-export interface Broadcast extends BroadcastFields, BroadcastOnAir {
+export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
   /**
    * The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast
    * summaries add up this value.
@@ -170,7 +170,7 @@ const buildOwnerTimes = (
   snapshot: RoomSnapshot | undefined,
   includeLastOwner = true,
 ): readonly OwnerTime[] => {
-  const owners = getOwnerSpans(span)
+  const owners = getOwnerPeriodsInLife(span)
   const start = getStart(span).startedAt
   const end = getEnd(span).endedAt
   // The snapshot already contains the periods of all earlier owners, so continue from its last owner.
@@ -202,7 +202,7 @@ const buildOwnerTimes = (
   return times
 }
 
-const getLastKnownTime = ({ until, untilWithin }: ValueSpan<string, unknown>): string | null => until ?? untilWithin?.after ?? null
+const getLastKnownTime = ({ until, untilWithin }: FieldValuePeriod<string, unknown>): string | null => until ?? untilWithin?.after ?? null
 
 const secondsBetween = (since: string | null, until: string | null): number | null =>
   since === null || until === null ? null : (Date.parse(until) - Date.parse(since)) / 1000

@@ -1,7 +1,7 @@
 /** Limits the memory that a long-lived room uses by replacing its older events with a snapshot. */
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
-import { getOwnerSpans, groupByRoomLife } from './as-of.js'
+import { getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
 import { getLastBroadcastChangeTime, getFormerOwners } from './broadcasts.js'
 import { clockToleranceMs } from './decide.js'
 import { getInitialLifecycle } from './emptied-lives.js'
@@ -142,7 +142,7 @@ const findFactsToRetain = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[])
   const lifeFacts = oldFacts.filter((placed) => placed.life === life)
   const effective = lifeFacts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
   const ownerReports = effective.filter(({ summary }) => summary.to !== undefined)
-  const lastOwners = groupByRoomLife(lifeFacts).flatMap(getOwnerSpans).slice(-4)
+  const lastOwners = groupByRoomLife(lifeFacts).flatMap(getOwnerPeriodsInLife).slice(-4)
   const checks = lifeFacts.filter(({ fact }) => fact.type === 'RoomObserved').toSorted((a, b) => a.fact.revision - b.fact.revision)
   const retained = new Set([
     ...findEndFacts(oldFacts.filter((placed) => placed.life === life - 1)),

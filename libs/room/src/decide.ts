@@ -11,7 +11,7 @@ import {
   type Request,
   type RoomEventMetadata,
 } from './events.js'
-import { getParametersThatMustMatch, getMatchingFields, getSharedFields } from './evidence.js'
+import { getParametersToVerify, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from './room.js'
@@ -208,7 +208,7 @@ const findMatchingOperations = (
 }
 
 const fulfills = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
-  const { owner, newOwner, ...requested } = getParametersThatMustMatch(parameters)
+  const { owner, newOwner, ...requested } = getParametersToVerify(parameters)
   switch (fact.type) {
     case 'RoomCreated':
       return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && isConsistent(requested, fact.data.info)

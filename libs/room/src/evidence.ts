@@ -28,7 +28,7 @@ export const getRequestedFields = ({ kind, parameters }: RequestedChange): reado
  * Returns the parameters that a room must match for the command to count as successful. `maxSeatCount` is left out for video rooms, because
  * the vendor documents it only for audio rooms.
  */
-export const getParametersThatMustMatch = (parameters: OperationParameters): OperationParameters => {
+export const getParametersToVerify = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
   return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
 }
@@ -214,7 +214,7 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
   const reported: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isMismatch = (field: string): boolean =>
     !exists || (reported[field] !== undefined && !isSameValue(reported[field], getRequestedValue(operation, field)))
-  const bindingFields = getRequestedFields({ kind, parameters: getParametersThatMustMatch(operation.parameters) })
+  const bindingFields = getRequestedFields({ kind, parameters: getParametersToVerify(operation.parameters) })
   const erasedFields = getErasedFields(operation.parameters, info ?? {})
   return bindingFields.filter((field) => !seen.includes(field) && !erasedFields.includes(field) && isMismatch(field))
 }

@@ -1,5 +1,5 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
-import { isAfterUnreportedChange, getOwnerSpans, groupByRoomLife } from './as-of.js'
+import { isAfterUnreportedChange, getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation } from './operations.js'
@@ -30,7 +30,7 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
     gap:
       snapshot?.flags.gap === true ||
       groupByRoomLife(placed).some((life) =>
-        getOwnerSpans(life).some(
+        getOwnerPeriodsInLife(life).some(
           (owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && isAfterUnreportedChange(owner, owners[index - 1]),
         ),
       ),

@@ -31,7 +31,7 @@ type SortedFacts = readonly { readonly summary: LifeEvidence }[]
  * @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
  * reconciliation check that found the room.
  */
-export const findUnreportedRecreationIndex = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
+export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
     const { summary } = sorted[index]!
     if (summary.type === 'RoomCreated' || (summary.type === 'RoomObserved' && summary.exists !== false)) {

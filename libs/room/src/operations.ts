@@ -89,14 +89,14 @@ const requestAndOutcomeTypes = new Set<string>([...kindByRequestType.keys(), ...
 export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean => requestAndOutcomeTypes.has(type)
 
 /** The rejection cause for a request that the vendor accepted but did not carry out. */
-export const acceptedButNotDoneCause = 'accepted-but-not-done'
+export const notAppliedRejectionCause = 'accepted-but-not-done'
 
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
 /** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check confirmed it. */
 export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolean =>
-  cause === acceptedButNotDoneCause || confirmation?.source === 'reconciliation'
+  cause === notAppliedRejectionCause || confirmation?.source === 'reconciliation'
 
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
@@ -199,7 +199,7 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
     case 'RequestRejected': {
       const { vendor, cause = null } = event.data
       // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
-      const isRejectedByLedger = cause === acceptedButNotDoneCause || Object.keys(vendor).length === 0
+      const isRejectedByLedger = cause === notAppliedRejectionCause || Object.keys(vendor).length === 0
       const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
       // A rejection overrides an earlier confirmation. If the vendor rejected our request, someone else must have made the matching change.
       return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
@@ -233,7 +233,7 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
   // that the operation had failed, and those events may still be in the store.
   if (isCheck && isOperationContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
-      ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }
+      ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: notAppliedRejectionCause }
       : operation
   }
   // Count erased fields as confirmed. Their values matched when the event was linked to the operation, and erasing them must not make the

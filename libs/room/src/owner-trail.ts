@@ -1,7 +1,7 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 import {
   isAfterUnreportedChange,
-  getOwnerSpans,
+  getOwnerPeriodsInLife,
   groupByRoomLife,
   matchesOccurredAtFilter,
   isWithinBounds,
@@ -9,7 +9,7 @@ import {
   type PointInTimeFilter,
   type RoomLifeSpan,
   type TimeInterval,
-  type ValueSpan,
+  type FieldValuePeriod,
 } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { Actor, RecordedFact, Requester } from './events.js'
@@ -53,7 +53,7 @@ export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 
    * - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a
    *   change from Anna to Ben implies that Anna was the owner.
    */
-  readonly link: ValueSpan<string, unknown>['link']
+  readonly link: FieldValuePeriod<string, unknown>['link']
   /**
    * Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this
    * change before its callback arrived.
@@ -90,7 +90,7 @@ export interface OwnerTrail {
 export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointInTimeFilter = {}, initial?: LifecycleState): OwnerTrail => {
   const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
   const lives = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial))
-  const items = limitTrailToTime(buildTrailItems(lives, asOf.at), asOf.at)
+  const items = getOwnerTrailAsOf(buildTrailItems(lives, asOf.at), asOf.at)
   const gaps = findGaps(items)
   return { items, continuous: gaps.length === 0, gaps }
 }
@@ -101,14 +101,14 @@ export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointIn
  */
 export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[], at?: string): readonly OwnerTrailItem[] =>
   lives.flatMap((life) => {
-    const spans = getOwnerSpans(life)
+    const spans = getOwnerPeriodsInLife(life)
     const occurred = life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at }))
     const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
     return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
   })
 
 /** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
-export const limitTrailToTime = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
+export const getOwnerTrailAsOf = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
   at === undefined ? items : items.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
 
 /** Returns one ownership period for each item in a room's owner trail. */
@@ -155,7 +155,7 @@ const findLateChanges = <T extends OwnerTrailEntry>(
  */
 const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
-const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
+const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
   const { timeSource, occurredAfter, claimedAt, source, eventId, recordedAt, revision } = reportedBy.fact
   const isInferred = link === 'inferred'

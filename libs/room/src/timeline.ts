@@ -3,7 +3,7 @@
  * result depends only on the set of events, never on the order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
-import { findUnreportedRecreationIndex } from './lost-lives.js'
+import { findStartOfUnreportedLife } from './lost-lives.js'
 
 /**
  * The fields that determine an event's position in the timeline. Projection entries include these fields, and `summarizeFact` extracts them
@@ -173,7 +173,7 @@ export const buildRoomTimeline = <T>(
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let { owner } = initial
-  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findUnreportedRecreationIndex(sorted, 0, initial.endedAt) : undefined
+  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : undefined
   const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife
       ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
@@ -203,7 +203,7 @@ export const buildRoomTimeline = <T>(
     }
     const hasEndedLife = !lifecycle.isOpen && !placed.at(-1)!.afterDestroy
     if (hasEndedLife) {
-      lostLifeStart = findUnreportedRecreationIndex(sorted, index + 1, occurredAt)
+      lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt)
     }
   }
   return placed

@@ -1,5 +1,5 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
-import { getOwnerSpans, groupByRoomLife } from './as-of.js'
+import { getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
@@ -29,7 +29,7 @@ export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<Re
     return []
   }
   return groupByRoomLife(placed).flatMap((life) =>
-    getOwnerSpans(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
+    getOwnerPeriodsInLife(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
       const previous = spans[index - 1]
       // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
       if (!previous || link === 'inferred' || !sinceWithin) {

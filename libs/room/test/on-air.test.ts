@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { casesOf } from '../../../test/support/random-cases.js'
-import { buildOnAirPeriods, getOccupiedSeats, sumOnAirTime, type LifeTimes, type OnAirEvent } from '../src/index.js'
+import { buildOnAirPeriods, getOccupiedSeats, sumOnAirTime, type RoomLifeBounds, type OnAirEvent } from '../src/index.js'
 import { arbitraryOnAirEvents } from './on-air-events.js'
 
 const start = Date.UTC(2026, 10, 30, 13)
@@ -20,7 +20,7 @@ const seats = (seconds: number, holders: Record<number, string | null>, metadata
 const presence = (seconds: number, account: string, cause: string) =>
   event(seconds, { type: 'PresenceChanged', data: { roomId: 'r', accounts: [account], online: /Enter|Recover/.test(cause), cause } })
 const check = (lastCheck: number) => ({ source: 'reconciliation', occurredAfter: at(lastCheck) })
-const life: LifeTimes = { startedAt: at(0), endedAt: at(3600) }
+const life: RoomLifeBounds = { startedAt: at(0), endedAt: at(3600) }
 
 describe('the calculation of on-air periods', () => {
   it('ends a period when the account leaves its seat or goes offline, or when the room is destroyed', () => {

@@ -53,7 +53,7 @@ describe.each<[string, Intervention, RegExp]>([
     }
     expect(await audit.verify('roomId=intact')).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('has lost events of other streams'),
+      stdout: expect.stringContaining('has lost events in other streams'),
     })
     expect(await audit.download('/v1/audit/export?format=csv')).toEqual({ status: 200, text: namesMissingEvents })
     expect(await audit.readiness()).toMatchObject({ signing: 'inconsistent', problem: expect.stringContaining('missing from the store') })

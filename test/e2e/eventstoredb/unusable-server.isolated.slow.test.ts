@@ -204,7 +204,9 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     const server = await double()
     await server.stop()
     const program = await start(server.url)
-    await eventually(() => /EVENT_STORE_URL: .*the server is not responding.*Waiting for it\n$/.test(program.stderr()))
+    await eventually(() =>
+      /EVENT_STORE_URL: .*the server is not responding.*Waiting for the store to become available\n$/.test(program.stderr()),
+    )
     await server.start()
     expect((await fetch(`${await urlOf(program)}/health/ready`)).status).toBe(200)
     expect(program.stderr().trimEnd().split('\n')).toHaveLength(1)

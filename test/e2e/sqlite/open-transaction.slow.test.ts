@@ -22,7 +22,7 @@ it("an erasure reports that it is blocked by another program's open transaction,
   for (const account of accounts) {
     await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
   }
-  const blocked = { status: 'running', remaining: expect.arrayContaining([expect.stringMatching(/SQLite file open.*transaction open/)]) }
+  const blocked = { status: 'running', remaining: expect.arrayContaining([expect.stringMatching(/have the file open.*transaction open/)]) }
   expect(await listErasures()).toMatchObject([blocked, blocked])
 
   otherProgram.exec('COMMIT')

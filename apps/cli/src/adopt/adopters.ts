@@ -35,7 +35,7 @@ export interface RoomAdopter {
 export const createLocalAdopter = async (env: Environment): Promise<RoomAdopter> => {
   if (!env['LIVE_BASE_URL']) {
     throw new UserError(
-      'LIVE_BASE_URL is not set. To adopt rooms from the sandbox of `npm start`, go through the running service by adding:\n' +
+      'LIVE_BASE_URL is not set. To adopt rooms from the sandbox that `npm start` runs, add these options to use the running service:\n' +
         `  --service http://127.0.0.1:${env['PORT'] || 3000} --key-file ${join(env['DATA_DIR'] || 'data', 'sandbox-api-key')}`,
     )
   }

@@ -34,7 +34,7 @@ export const chooseReplacedDataDirectory = (dataDir: string, backupDirectory: st
   const isNextToBackup = isVolume(dataPath) || checkDirectoryWritable(dirname(dataPath)) !== undefined
   if (requested === undefined && isNextToBackup && isVolume(backupDirectory)) {
     throw new UserError(
-      'The existing data cannot be moved next to DATA_DIR or the backup. Use --move-to to name a new directory on a volume.',
+      'The existing data cannot be moved, because there is no safe location next to DATA_DIR or the backup. Use --move-to to name a new directory on a volume.',
     )
   }
   const parent = dirname(isNextToBackup ? backupDirectory : dataPath)

@@ -39,7 +39,7 @@ export const describeLostErasures = (replaced: ReplacedLedger | undefined, erasu
   const idsInBackup = new Set(erasuresInBackup.map(({ data }) => data['erasureId']))
   const lost = replaced.erasures.filter(({ data }) => !idsInBackup.has(data['erasureId']))
   if (lost.length === 0) {
-    return 'The backup contains every erasure of the replaced ledger.'
+    return 'The backup contains every erasure that was recorded in the replaced ledger.'
   }
   const lines = lost.map(({ data, metadata }) =>
     toSingleLine([data['erasureId'], data['requestedAt'] ?? metadata['recordedAt'], data['reason'] ?? ''].map(String).join(' ')),

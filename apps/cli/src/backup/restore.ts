@@ -135,14 +135,18 @@ const needsKeyFromBackup = (keyFile: string, backupKeyFile: string, ledgerKey: N
   }
   const accessProblem = checkDirectoryWritable(dirname(keyFile))
   if (accessProblem !== undefined) {
-    throw new UserError(`Nothing was restored: ${accessProblem}. Put ${backupKeyFile} at AUDIT_SIGNING_KEY_FILE first.`)
+    throw new UserError(
+      `Nothing was restored: ${accessProblem}. Copy ${backupKeyFile} to the path in AUDIT_SIGNING_KEY_FILE, then try again.`,
+    )
   }
   return true
 }
 
 const describeNextStep = ({ audit }: Settings, restore: RestoreRecord | undefined): string => {
   if (restore) {
-    const loss = restore.checkpoint ? ` The log no longer extends the signed checkpoint of ${restore.checkpoint.size} events.` : ''
+    const loss = restore.checkpoint
+      ? ` The log is no longer consistent with the signed checkpoint of ${restore.checkpoint.size} events.`
+      : ''
     return `Recorded restore ${restore.number} in the audit log.${loss} You can start the service.`
   }
   return audit.checkpointSink === undefined

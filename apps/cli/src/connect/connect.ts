@@ -9,7 +9,7 @@ import {
   type VendorFailure,
 } from '#live-engine'
 import { isProxyVariable, readSettings, SettingsError, type Settings } from '#platform/settings'
-import { checkBeforeHooks, checkBeforeHookTakeover } from '../doctor/check-before-hooks.js'
+import { checkBeforeHooks, checkExistingBeforeHookBackend } from '../doctor/check-before-hooks.js'
 import { redactCallbackUrl } from '../doctor/check-connection.js'
 import { explainVendorFailure } from '../doctor/check-vendor.js'
 import { formatFinding } from '../doctor/finding.js'
@@ -42,7 +42,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
   const live = readVendorSettings()
   if (nonBlocking && live.callbackForwardUrls.length > 0) {
     throw new UserError(
-      '--non-blocking cannot be used with LIVE_CALLBACK_FORWARD_URL: gifts would go through unpaid while your backend is down. Nothing was changed.',
+      '--non-blocking cannot be used with LIVE_CALLBACK_FORWARD_URL: viewers could send gifts without paying while your backend is down. Nothing was changed.',
     )
   }
   const vendor = createLiveEngine(live)
@@ -65,7 +65,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     if (replacesOtherBackend) {
       print(`\n${describeTakeover(config.url!, live.callbackForwardUrls)}\n`)
     }
-    const takeoverWarnings = replacesOtherBackend ? checkBeforeHookTakeover(config.commands, live.callbackForwardUrls) : []
+    const takeoverWarnings = replacesOtherBackend ? checkExistingBeforeHookBackend(config.commands, live.callbackForwardUrls) : []
     for (const finding of [...takeoverWarnings, ...checkBeforeHooks(desired.commands, live.callbackForwardUrls)]) {
       print(`\n${formatFinding(finding)}`)
     }

@@ -16,7 +16,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
   const isForwarded = forwardUrls.length > 0
   const isNonBlocking = commands.includes(nonBlockingHooksFlag)
   if (isForwarded && isNonBlocking) {
-    const risk = `${nonBlockingHooksFlag} is on. If your backend charges viewers for gifts, gifts will be sent unpaid whenever your backend or the ledger is down or slow.`
+    const risk = `${nonBlockingHooksFlag} is on. If your backend charges viewers for gifts, they can send gifts without paying whenever your backend or the ledger is down or slow.`
     return [createNoteFinding(topic, `${risk} Use the vendor's console to turn this option off.`)]
   }
 
@@ -47,7 +47,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
  * would receive them instead and approve every request.
  * @param commands the callback types that the vendor sends to that backend
  */
-export const checkBeforeHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
+export const checkExistingBeforeHookBackend = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const hooks = listBeforeHooks(commands)
   if (hooks.length === 0 || forwardUrls.length > 0) {
     return []
@@ -56,7 +56,7 @@ export const checkBeforeHookTakeover = (commands: readonly string[], forwardUrls
   return [
     createNoteFinding(
       topic,
-      `${change} If your current backend charges viewers for gifts, set LIVE_CALLBACK_FORWARD_URL first, or gifts will be sent unpaid.`,
+      `${change} If your current backend charges viewers for gifts, set LIVE_CALLBACK_FORWARD_URL first. Otherwise, viewers can send gifts without paying.`,
     ),
   ]
 }

@@ -42,9 +42,12 @@ export const checkRetention = async ({
         : [createOkFinding('retention', `no broadcast or stored callback outlives the retention period of ${period}`)]
     }
     const atLeast = timeout.aborted ? 'at least ' : ''
-    const oldData = `${atLeast}${formatCount(lives, 'broadcast')} of room IDs still in use and ${formatCount(callbacks, 'stored callback')}`
+    const oldData = `${atLeast}${formatCount(lives, 'broadcast')} (with a room ID that is still in use) and ${formatCount(callbacks, 'stored callback')}`
     return [
-      createNoteFinding('retention', `${oldData} are older than ${period} and are not emptied. To empty them, set RETENTION_SCOPE=all`),
+      createNoteFinding(
+        'retention',
+        `${oldData} are older than ${period} but still have their content. To delete it, set RETENTION_SCOPE=all`,
+      ),
     ]
   } catch (error) {
     return [createSkippedFinding('retention', `not checked, because the store could not be read: ${(error as Error).message}`)]

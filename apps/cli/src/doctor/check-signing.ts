@@ -4,7 +4,7 @@ import {
   acknowledgeRestoreHint,
   CheckpointRefusedError,
   inspectAuditLog,
-  isLostInRestore,
+  wasCheckpointLostInRestore,
   parseSinkCheckpoint,
   readLastCheckpoint,
   readRestores,
@@ -86,13 +86,15 @@ const checkSink = async (
     }
     const checkpoint = parseSinkCheckpoint(sink, note, origin)
     const description = `${sink.name} has a checkpoint that covers ${checkpoint.size} events`
-    if (isLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
-      return { finding: createOkFinding('sink', `${description}. It was lost in a restore that has been acknowledged`) }
+    if (wasCheckpointLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
+      return {
+        finding: createOkFinding('sink', `${description}. That checkpoint was lost in a restore, and the loss has been acknowledged`),
+      }
     }
     const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
     if (!verifyCheckpoint(note, keys).ok) {
       return failure(
-        `${sink.name} has a checkpoint from another ledger, or one that was signed with a key that this backup does not know. Use a separate AUDIT_CHECKPOINT_SINK for each ledger. ${acknowledgeRestoreHint}`,
+        `${sink.name} has a checkpoint from another ledger, or the store is a backup from before a key rotation. Use a separate AUDIT_CHECKPOINT_SINK for each ledger. ${acknowledgeRestoreHint}`,
       )
     }
     // Read the store's checkpoint after the sink's, because a running service writes to the store first.

@@ -93,6 +93,6 @@ export const compareClocks = (serverTime: number, sentAt: number, receivedAt: nu
   const message = `is ${seconds} s ${ahead > 0 ? 'ahead of' : 'behind'} the vendor's clock: synchronize it with NTP`
   return createErrorFinding(
     'clock',
-    `${message}. Clock skew causes rejected signatures and callbacks, and keeps callbacks from being matched to their commands`,
+    `${message}. Clock skew causes rejected signatures and callbacks, and prevents the ledger from matching callbacks to commands`,
   )
 }

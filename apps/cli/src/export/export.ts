@@ -5,7 +5,7 @@ import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/verify'
 import { createProgressReporter, type ProgressCallback } from '../progress.js'
 import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
-import { createServiceClient, readFileOption, type OptionValue, type ServiceClient } from '../service-client.js'
+import { createServiceClient, readFileOption, type NamedOptionValue, type ServiceClient } from '../service-client.js'
 import { createPartialFile, openPartialFile, readPartialFile, type PartialExport } from './part-file.js'
 
 interface ExportOptions {
@@ -45,7 +45,7 @@ export const exportEvents = async (options: ExportOptions): Promise<void> => {
   print(`${out}: ${count} ${format === 'csv' ? 'lines.' : `events. Verify it: room-ledger verify ${out} --key PUBLIC-KEY`}\n`)
 }
 
-const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): OptionValue<'--key-file' | '--key-env'> => {
+const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): NamedOptionValue<'--key-file' | '--key-env'> => {
   if (keyFile !== undefined && keyEnv === undefined) {
     return ['--key-file', keyFile]
   }

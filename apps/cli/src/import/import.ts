@@ -75,7 +75,7 @@ const runImport = async (
 
 const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased }: ImportCounts): string => {
   const counts = `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected`
-  return erased > 0 ? `${counts}, ${erased} erased (skipped because an erasure has removed them).` : `${counts}.`
+  return erased > 0 ? `${counts}, ${erased} erased (not imported again, because their data was erased).` : `${counts}.`
 }
 
 /**

@@ -1,5 +1,5 @@
 import { createCallbackImporter, createCallbackReceiver, createImportTracker, type ImportResult } from '#ledger'
-import { OnAirRecorder, OnAirStreams } from '#ledger/on-air'
+import { OnAirRecorder, OnAirStreamStore } from '#ledger/on-air'
 import { createCallbackReader } from '#live-engine'
 import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
 import { isPlausibleTime } from '#room'
@@ -47,7 +47,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
   )
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, recordOnAir, isPlausible: isPlausibleTime })
   const stamp = { sdkAppId, now }
-  const streams = new OnAirStreams(store, ledger, stamp)
+  const streams = new OnAirStreamStore(store, ledger, stamp)
   // `onError` does nothing, because an import has no background work that could fail. All errors are thrown to the caller.
   const extension = recordOnAir ? new OnAirRecorder({ store, ledger, streams, stamp, onError: () => undefined }) : undefined
   // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.

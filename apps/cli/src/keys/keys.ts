@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createSettingsReader, scopes as knownScopes, SettingsError } from '#platform/settings'
-import { withPreservedOwnership } from '../file-ownership.js'
+import { withPreservedFileOwnership } from '../file-ownership.js'
 import { formatTable, print, printError, UserError } from '../run-command.js'
 import { readEnv } from '../settings.js'
 import { readKeyEntries, updateKeyEntries, type KeyEntry } from './keys-file.js'
@@ -26,7 +26,7 @@ export const addKey = async (id: string, options: AddKeyOptions): Promise<void> 
     }
     return [...entries, newEntry]
   }
-  await withPreservedOwnership(() => updateKeyEntries(file, appendEntry), [file])
+  await withPreservedFileOwnership(() => updateKeyEntries(file, appendEntry), [file])
   print(`${secret}\n`)
   printError(`Added the key ${id} to ${file}. Save its secret now, because it cannot be shown again.`)
 }

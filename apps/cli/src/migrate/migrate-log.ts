@@ -10,7 +10,7 @@ import {
 import { projectionStreamPrefixes, merkleTreeStreams } from '#ledger'
 import type { AppendResult, EventStore, EventToAppend, RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
-import type { ProgressCallback, RunWithProgress } from '../progress.js'
+import type { ProgressCallback, ProgressRunner } from '../progress.js'
 import { UserError } from '../run-command.js'
 import { compareLogs, computeLogDigest } from './compare-logs.js'
 
@@ -21,7 +21,7 @@ import { compareLogs, computeLogDigest } from './compare-logs.js'
  * events
  * @throws StoreUnavailableError if a store becomes unreachable. Call the function again to resume.
  */
-export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
+export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: ProgressRunner) => {
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),
@@ -33,7 +33,7 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
 
-  const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target', undefined, (advance) =>
+  const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target with the source', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
   )
   if (!isPrefix) {
@@ -91,7 +91,7 @@ const assertGapsAcknowledged = async (source: EventStore, gaps: MissingEvents): 
   if (hasUnacknowledgedGaps(gaps, restore)) {
     throw new UserError(
       `Nothing was written, because events are missing from the source: ${describeMissingRanges(listUnacknowledgedRanges(gaps, restore))}. ` +
-        'Start the service on the source, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
+        'Start the service with the source store, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
     )
   }
 }

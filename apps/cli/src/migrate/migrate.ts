@@ -10,7 +10,7 @@ import {
   type EventStoreSettings,
 } from '#platform/settings'
 import { openStore } from '#ledger/open'
-import { withPreservedOwnership } from '../file-ownership.js'
+import { withPreservedFileOwnership } from '../file-ownership.js'
 import { createProgressReporter } from '../progress.js'
 import { logger } from '../logger.js'
 import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
@@ -23,7 +23,7 @@ export const migrateStore = async (options: { readonly from: string; readonly to
   const sqliteFiles = [from, to].flatMap((store) => (store.kind === 'sqlite' ? [store.path] : []))
   const copyEvents = () =>
     withStores(from, to, (source, target) => withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))))
-  const { found, copied, source, target, difference } = await withPreservedOwnership(copyEvents, sqliteFiles)
+  const { found, copied, source, target, difference } = await withPreservedFileOwnership(copyEvents, sqliteFiles)
   const width = Math.max(describeEventStore(from).length, describeEventStore(to).length)
   print(`${formatCount(copied, 'event')} copied, ${found} already present.\n`)
   print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { makeOutputNonBlocking, isVendorConfigured, SettingsError, type Environment } from '#platform/settings'
-import { snapshotOwnership } from '../file-ownership.js'
+import { snapshotFileOwnership } from '../file-ownership.js'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
@@ -57,7 +57,7 @@ export const serve = async (): Promise<void> => {
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
   // Restore file ownership when the process exits, because the service keeps writing files after this function returns.
-  process.once('exit', snapshotOwnership())
+  process.once('exit', snapshotFileOwnership())
   // `bin/room-ledger.js` may have launched this process to switch Node versions. In that case, shut down when the launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()

@@ -1,7 +1,7 @@
 import type { SandboxRoom } from './room.js'
 
 /** Returns true if the room's ID or one of its account fields is exactly this account. */
-export function namesAccount(room: SandboxRoom, account: string): boolean {
+export function referencesAccount(room: SandboxRoom, account: string): boolean {
   const occupants = [...room.members, ...room.seats].map((occupant) => occupant.account)
   return [room.roomId, room.owner, room.destroyed?.operator, ...room.admins, ...room.bots, ...occupants].includes(account)
 }

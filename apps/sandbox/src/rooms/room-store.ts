@@ -1,4 +1,4 @@
-import { mentionsAccount, namesAccount } from './find-account.js'
+import { mentionsAccount, referencesAccount } from './find-account.js'
 import type { SandboxRoom } from './room.js'
 
 /** The maximum number of destroyed rooms that `GET /_sandbox/rooms` lists. Older rooms are dropped. */
@@ -69,7 +69,8 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
         room.members = room.members.filter((member) => member.account !== account)
         room.seats = room.seats.filter((seat) => seat.account !== account)
       }
-      const shouldDrop = (room: SandboxRoom): boolean => namesAccount(room, account) || (includeMentions && mentionsAccount(room, account))
+      const shouldDrop = (room: SandboxRoom): boolean =>
+        referencesAccount(room, account) || (includeMentions && mentionsAccount(room, account))
       for (const { roomId } of destroyed.filter(shouldDrop)) {
         if (!rooms.has(roomId)) {
           latestById.delete(roomId)

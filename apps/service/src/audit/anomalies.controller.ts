@@ -7,7 +7,7 @@ import type { Review } from '#room'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { IndexLag } from '../infrastructure/read-consistency.service.js'
 import { ReviewAnomaliesCommand } from './commands/review-anomalies.handler.js'
-import { ListAnomaliesDto, RoutineFilterDto } from './dto/list-anomalies.dto.js'
+import { ListAnomaliesDto, RoutineAnomalyFilterDto } from './dto/list-anomalies.dto.js'
 import { ReviewAnomaliesDto } from './dto/review-anomalies.dto.js'
 import { ReviewAnomalyDto } from './dto/review-anomaly.dto.js'
 import { CountOpenAnomaliesQuery, type OpenAnomalies } from './queries/count-open-anomalies.handler.js'
@@ -24,7 +24,7 @@ export class AnomaliesController {
 
   @Get()
   @ApiOperation({
-    summary: 'List anomalies and the IDs of the events involved',
+    summary: 'List anomalies with the IDs of their related events',
     description:
       'An anomaly is an irregularity in the history of a room, such as a late callback. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If you set a custom `lateMs` (other than 60000) without a `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
@@ -37,7 +37,7 @@ export class AnomaliesController {
     summary: 'Count unreviewed anomalies',
     description: 'Use this to show a count badge in a user interface. This request is not recorded in the access log.',
   })
-  countOpenAnomalies(@Query() { routine }: RoutineFilterDto): Promise<OpenAnomalies> {
+  countOpenAnomalies(@Query() { routine }: RoutineAnomalyFilterDto): Promise<OpenAnomalies> {
     return this.queryBus.execute(new CountOpenAnomaliesQuery(routine))
   }
 

@@ -26,7 +26,8 @@ export class CheckpointsController {
   @Header('Content-Type', 'text/plain; charset=utf-8')
   @ApiOperation({
     summary: 'Get the latest checkpoint as a signed note (C2SP tlog-checkpoint)',
-    description: 'The response is 409 if the log is not consistent with an earlier checkpoint. No checkpoints are signed in that state.',
+    description:
+      'The response is 409 if the log is not consistent with an earlier checkpoint. In that case, no new checkpoints are signed.',
   })
   async getLatestCheckpoint(): Promise<string> {
     return unwrapOrThrow(await this.queryBus.execute(new GetLatestCheckpointQuery()))

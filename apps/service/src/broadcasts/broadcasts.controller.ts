@@ -23,7 +23,7 @@ export class BroadcastsController {
 
   @Get()
   @ApiOperation({
-    summary: 'List broadcasts with their open time, their time on air, their owners, and audience statistics',
+    summary: 'List broadcasts with their duration, time on air, owners, and audience statistics',
     description:
       '`seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.',
   })

@@ -20,11 +20,11 @@ import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, CALLBACK_EXTENSION, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
-import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
+import { IMPORT_TRACKER, RECONCILER } from '../reconciliation/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
 import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
-import { CALLBACK_IMPORT, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
+import { CALLBACK_IMPORTER, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
 
 export const callbackProviders: Provider[] = [
   {
@@ -82,8 +82,8 @@ export const callbackProviders: Provider[] = [
       }),
   },
   {
-    provide: CALLBACK_IMPORT,
-    inject: [CALLBACK_RECEIVER, IMPORT_MARK, Clock],
+    provide: CALLBACK_IMPORTER,
+    inject: [CALLBACK_RECEIVER, IMPORT_TRACKER, Clock],
     useFactory: (receiver: CallbackReceiver, importMark: ImportTracker, clock: Clock) =>
       createCallbackImporter(receiver, importMark, clock.now),
   },

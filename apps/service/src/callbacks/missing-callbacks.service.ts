@@ -28,12 +28,12 @@ export class MissingCallbacksService implements OnModuleInit {
   onModuleInit(): void {
     registerGauge(
       'room_ledger_unreported_changes',
-      'Changes found by reconciliation in the last hour with no matching callback, across all instances',
+      'Changes that reconciliation found in the last hour and that no callback reported, across all instances',
       () => this.roomIndex.summarizeUnreported(oneHourAgo()).changes,
     )
     registerGauge(
       'room_ledger_unreported_owner_changes',
-      'Owner changes found by reconciliation in the last hour with no matching callback or command',
+      'Owner changes that reconciliation found in the last hour and that match no callback or command',
       () => this.roomIndex.summarizeUnreported(oneHourAgo()).unexplainedOwners,
     )
   }

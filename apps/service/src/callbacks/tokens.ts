@@ -5,7 +5,7 @@ export const CALLBACK_READER = Symbol('CALLBACK_READER')
 export const CALLBACK_RECEIVER = Symbol('CALLBACK_RECEIVER')
 
 /** `CallbackImporter`: imports historical callbacks. */
-export const CALLBACK_IMPORT = Symbol('CALLBACK_IMPORT')
+export const CALLBACK_IMPORTER = Symbol('CALLBACK_IMPORTER')
 
 /** `Quarantine`: stores the callbacks that could not be converted to room events. */
 export const QUARANTINE = Symbol('QUARANTINE')

@@ -34,7 +34,7 @@ export class DeliveriesMetrics implements OnModuleInit {
   onModuleInit(): void {
     registerSingleLabelGauge(
       'room_ledger_webhooks',
-      'Webhooks by state: active, failing (a delivery is being retried), paused, or failed (given up after three days)',
+      'Webhooks by state: active, failing (a delivery is being retried), paused, or failed (retries stopped after three days)',
       'state',
       async () => Object.entries(countByState(await this.status.webhookStatuses())),
     )

@@ -23,7 +23,7 @@ export class ErasuresController {
   @ApiOperation({
     summary: 'Erase an account',
     description:
-      'Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.',
+      'Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.',
   })
   async eraseAccount(
     @Body() { account, reason, mentions }: EraseAccountDto,

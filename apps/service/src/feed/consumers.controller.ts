@@ -106,7 +106,7 @@ export class ConsumersController {
   @ApiOperation({
     summary: "Change a consumer's position in the event feed",
     description:
-      'Events after the new position are delivered again. Acknowledging events that were delivered before the position changed returns 409.',
+      'Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.',
   })
   async seekConsumer(
     @NameParam('consumer') name: string,

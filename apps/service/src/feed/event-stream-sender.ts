@@ -2,7 +2,7 @@ import type { FastifyReply } from 'fastify'
 import { PeriodicTask } from '#async'
 import { registerCounter, Problem, type AuthenticatedRequest } from '#platform'
 import { ConcurrentStreamLimiter } from '../common/streaming/credential-quota.js'
-import { respondToHead, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
+import { respondToHeadRequest, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
 
 /** Produces the bytes of a server-sent event stream until the signal aborts. */
 export type EventStream = (signal: AbortSignal) => AsyncIterable<Buffer>
@@ -65,7 +65,7 @@ export class EventStreamSender {
   async send(request: AuthenticatedRequest, reply: FastifyReply, stream: EventStream): Promise<void> {
     // Respond to HEAD requests immediately, because the stream never ends.
     if (request.method === 'HEAD') {
-      return respondToHead(reply, streamHeaders)
+      return respondToHeadRequest(reply, streamHeaders)
     }
     const { stallTimeoutMs = 30_000, onError } = this.options
     const releaseSlot = this.quota.acquire(request.requester)

@@ -30,7 +30,8 @@ export interface Resources {
 export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
   const { dataDir, eventStore } = settings
   // Write to stderr, as for other startup failures, so that the message is visible at any log level.
-  const reportWaiting = (message: string): void => void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for it\n`)
+  const reportWaiting = (message: string): void =>
+    void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for the store to become available\n`)
   const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), reportWaiting)
   try {
     const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))

@@ -30,7 +30,7 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
       onTruncated: (stream, revision) =>
         logger.error(
           { context: 'ledger', stream, revision },
-          `The events of ${stream} before revision ${revision} are gone. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
+          `The events of ${stream} before revision ${revision} are missing. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
         ),
     })
     caches.register(ledger.clearTimelines)

@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { RoomLedger } from '#ledger'
-import { OnAirRecorder, OnAirStreams, SeatReconciler } from '#ledger/on-air'
+import { OnAirRecorder, OnAirStreamStore, SeatReconciler } from '#ledger/on-air'
 import type { LiveEngineClient } from '#live-engine'
 import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
@@ -23,21 +23,21 @@ import {
 /** The providers for on-air tracking. `CALLBACK_EXTENSION` and `SEAT_CHECK` are undefined unless `LIVE_RECORD_ON_AIR` is enabled. */
 export const onAirProviders: Provider[] = [
   {
-    provide: OnAirStreams,
+    provide: OnAirStreamStore,
     inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, Clock],
     useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, { now }: Clock) =>
-      new OnAirStreams(store, ledger, { sdkAppId: live.sdkAppId, now }),
+      new OnAirStreamStore(store, ledger, { sdkAppId: live.sdkAppId, now }),
   },
   {
     provide: CALLBACK_EXTENSION,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, AUDIT_LOG, OnAirStreams, CacheRegistry, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, AUDIT_LOG, OnAirStreamStore, CacheRegistry, Clock, LOGGER],
     useFactory: (
       { live }: Settings,
       store: EventStore,
       ledger: RoomLedger,
       roomIndex: RoomIndex,
       auditLog: AuditLog,
-      streams: OnAirStreams,
+      streams: OnAirStreamStore,
       caches: CacheRegistry,
       { now }: Clock,
       logger: Logger,
@@ -66,8 +66,8 @@ export const onAirProviders: Provider[] = [
   },
   {
     provide: SEAT_CHECK,
-    inject: [CALLBACK_EXTENSION, OnAirStreams, LIVE_ENGINE, Clock],
-    useFactory: (recorder: OnAirRecorder | undefined, streams: OnAirStreams, live: LiveEngineClient, { now }: Clock) =>
+    inject: [CALLBACK_EXTENSION, OnAirStreamStore, LIVE_ENGINE, Clock],
+    useFactory: (recorder: OnAirRecorder | undefined, streams: OnAirStreamStore, live: LiveEngineClient, { now }: Clock) =>
       recorder && new SeatReconciler({ live, backgroundLive: live.inBackground(), streams, recorder, now }),
   },
 ]

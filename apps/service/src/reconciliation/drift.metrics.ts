@@ -5,13 +5,13 @@ import { RECONCILER } from './tokens.js'
 
 const driftChecks = registerCounter(
   'room_ledger_drift_looks_total',
-  'Rooms that the drift scan checked, by result: same, different, missing (not recorded yet), skipped, refused, unanswered',
+  'Rooms that the drift scan checked, by result: same, different, missing (not yet marked as destroyed), skipped, refused, unanswered',
   ['result'],
 )
 
 const driftFacts = registerCounter(
   'room_ledger_drift_facts_total',
-  'Room changes found by the drift scan with no matching callback, by event type',
+  'Room changes that the drift scan found and that no callback reported, by event type',
   ['type'],
 )
 

@@ -8,7 +8,7 @@ import { GetDriftStatusHandler } from './queries/get-drift.handler.js'
 import { ListVendorRoomsHandler } from './queries/list-vendor-rooms.handler.js'
 import { ReconciliationController } from './reconciliation.controller.js'
 import { reconciliationProviders } from './reconciliation.providers.js'
-import { IMPORT_MARK, RECONCILER } from './tokens.js'
+import { IMPORT_TRACKER, RECONCILER } from './tokens.js'
 
 /** Compares the ledger with the vendor's current state, to resolve unconfirmed operations and detect changes whose callback was lost. */
 @Module({
@@ -22,6 +22,6 @@ import { IMPORT_MARK, RECONCILER } from './tokens.js'
     DriftHealthCheck,
     DriftMetrics,
   ],
-  exports: [RECONCILER, IMPORT_MARK, DriftHealthCheck],
+  exports: [RECONCILER, IMPORT_TRACKER, DriftHealthCheck],
 })
 export class ReconciliationModule {}

@@ -8,11 +8,11 @@ import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
 import { recordDriftCheck } from './drift.metrics.js'
-import { IMPORT_MARK, RECONCILER } from './tokens.js'
+import { IMPORT_TRACKER, RECONCILER } from './tokens.js'
 
 export const reconciliationProviders: Provider[] = [
   {
-    provide: IMPORT_MARK,
+    provide: IMPORT_TRACKER,
     inject: [EVENT_STORE, Clock],
     useFactory: (store: EventStore, clock: Clock) => createImportTracker(store, clock.now),
   },
@@ -25,7 +25,7 @@ export const reconciliationProviders: Provider[] = [
       ROOM_INDEX,
       ROOM_MUTEX,
       LIVE_ENGINE,
-      IMPORT_MARK,
+      IMPORT_TRACKER,
       Clock,
       LOGGER,
       { token: SEAT_CHECK, optional: true },

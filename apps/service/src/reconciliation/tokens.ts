@@ -2,4 +2,4 @@
 export const RECONCILER = Symbol('RECONCILER')
 
 /** Tells whether a callback import is running. Background reconciliation waits until the import has finished. */
-export const IMPORT_MARK = Symbol('IMPORT_MARK')
+export const IMPORT_TRACKER = Symbol('IMPORT_TRACKER')

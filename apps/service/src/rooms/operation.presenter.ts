@@ -1,6 +1,6 @@
 import { encodeRoomPosition } from '#ledger'
 import { Problem } from '#platform'
-import { acceptedButNotDoneCause, type Operation } from '#room'
+import { notAppliedRejectionCause, type Operation } from '#room'
 import { toVendorProblem } from '../common/errors/vendor-problem.js'
 
 export interface PresentedOperation extends ReturnType<typeof presentOperation> {}
@@ -14,7 +14,7 @@ export const presentOperation = (operation: Operation) => {
 /** Converts a rejected operation to the error response for the client that sent the command. */
 export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operation): Problem => {
   const headers = { Location: `/v1/operations/${operationId}` }
-  if (cause === acceptedButNotDoneCause) {
+  if (cause === notAppliedRejectionCause) {
     const { statistics: _, ...vendorResponse } = vendor ?? {}
     return new Problem({
       type: 'accepted-but-not-done',

@@ -41,7 +41,7 @@ export class RoomQueriesController {
   @ApiOperation({
     summary: 'Get a room, now or at a point in time',
     description:
-      'With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first event of the room returns 404 `/problems/room-not-known-at`. The history and ownership endpoints do the same.',
+      'With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. If the time is before the first event of the room, the response is 404 `/problems/room-not-known-at`. This also applies to the history and ownership endpoints.',
   })
   async getRoom(
     @RoomIdParam() roomId: string,

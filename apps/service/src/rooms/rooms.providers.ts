@@ -13,7 +13,7 @@ import { OPERATION_RUNNER, PAGE_CACHE } from './tokens.js'
 
 const unrecordedOutcomes = registerCounter(
   'room_ledger_operation_outcomes_unrecorded_total',
-  'Vendor responses not recorded because the store was unavailable, by operation type',
+  'Vendor responses that could not be recorded because the store was unavailable, by operation type',
   ['kind'],
 )
 

@@ -1,7 +1,7 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
-import { assertFreePort, tryListening } from '#platform/settings'
+import { assertFreePort, probeListenAddress } from '#platform/settings'
 
 /** The maximum number of pending connections per socket. When the queue is full, clients wait for seconds or are refused. */
 const backlog = 4096
@@ -20,7 +20,7 @@ const socketCount = 64
 export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
   // Check the port first. With `reusePort`, listening would succeed even if another program is using the port with `reusePort` too.
   await assertFreePort('PORT', host, port)
-  const reusePort = (await tryListening({ host, port: 0, reusePort: true })) === undefined
+  const reusePort = (await probeListenAddress({ host, port: 0, reusePort: true })) === undefined
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }
   await app.listen(options)
   if (!reusePort) {

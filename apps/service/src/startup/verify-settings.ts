@@ -8,7 +8,7 @@ import {
   checkDataDirectory,
   checkFileAccess,
   checkDirectoryWritable,
-  tryListening,
+  probeListenAddress,
   type Environment,
   type Settings,
 } from '#platform/settings'
@@ -44,12 +44,14 @@ const createChecks = (settings: Settings): Readonly<Record<string, () => CheckRe
   const { checkpointSink, signingKeyFile } = audit
   return {
     HOST: async () => {
-      const error = await tryListening({ host, port: 0 })
+      const error = await probeListenAddress({ host, port: 0 })
       return error && `${host} is not an address of this machine (${error.code ?? 'unknown reason'})`
     },
     // A port that is in use is not reported here, because it may be released soon. `listen` reports it if it is still in use.
     PORT: async () =>
-      (await tryListening({ host, port }))?.code === 'EACCES' ? `${port} requires privileges that this user does not have` : undefined,
+      (await probeListenAddress({ host, port }))?.code === 'EACCES'
+        ? `${port} requires privileges that this user does not have`
+        : undefined,
     API_KEYS_FILE: () => apiKeysFile && (checkFileAccess(apiKeysFile, constants.R_OK) ?? checkApiKeys(apiKeysFile, sandbox)),
     AUDIT_SIGNING_KEY_FILE: () => {
       const accessProblem = checkFileAccess(signingKeyFile, constants.R_OK)

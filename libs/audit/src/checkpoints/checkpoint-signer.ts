@@ -13,7 +13,7 @@ import { appendRestore, readRestores, type RestoreAcknowledgment } from '../rest
 import type { CheckpointSink } from './sink.js'
 import {
   CheckpointRefusedError,
-  isLostInRestore,
+  wasCheckpointLostInRestore,
   selectTreeHeadsToVerify,
   toSigningRefusal,
   UnacknowledgedLossError,
@@ -103,7 +103,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     // Read the last checkpoint before updating the tree. Otherwise, a checkpoint signed in between could be ahead of the tree.
     last = await checkpoints.last()
     const restore = await loadLatestRestore()
-    if (last && last.size >= (largest?.size ?? 0) && !isLostInRestore(last, restore)) {
+    if (last && last.size >= (largest?.size ?? 0) && !wasCheckpointLostInRestore(last, restore)) {
       largest = last
     }
     const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': await publisher?.readLatest(keys, last) }

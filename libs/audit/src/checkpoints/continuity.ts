@@ -71,7 +71,7 @@ export type SignedTreeHead = TreeHead & { readonly note: string }
 export type TreeHeadsBySource = Readonly<Record<string, TreeHead | SignedTreeHead>>
 
 /** Returns true if the restore record lists this checkpoint as lost. The log is not expected to match a lost checkpoint. */
-export const isLostInRestore = ({ root }: TreeHead, restore: RestoreRecord | undefined): boolean =>
+export const wasCheckpointLostInRestore = ({ root }: TreeHead, restore: RestoreRecord | undefined): boolean =>
   restore?.lostRoots.includes(root.toString('hex')) ?? false
 
 /**
@@ -84,7 +84,7 @@ export const selectTreeHeadsToVerify = (
 ): TreeHeadsBySource => {
   const heads: Record<string, TreeHead> = {}
   for (const [source, checkpoint] of Object.entries(checkpoints)) {
-    if (checkpoint && !isLostInRestore(checkpoint, restore)) {
+    if (checkpoint && !wasCheckpointLostInRestore(checkpoint, restore)) {
       heads[source] = checkpoint
     }
   }

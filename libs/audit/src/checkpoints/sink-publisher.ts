@@ -1,10 +1,10 @@
 import type { Logger } from 'pino'
-import { errorMessageOf } from '#index/derived'
+import { getErrorMessage } from '#index/derived'
 import { parseUnverifiedCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { RestoreRecord } from '../restores/restore-record.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefusedError, isLostInRestore, UnacknowledgedLossError, type SignedTreeHead } from './continuity.js'
+import { CheckpointRefusedError, wasCheckpointLostInRestore, UnacknowledgedLossError, type SignedTreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
 /** The maximum number of missed checkpoints to upload after an outage. Older checkpoints are skipped. */
@@ -48,7 +48,7 @@ export const readSinkState = async (
     const checkpoint = parseSinkCheckpoint(sink, note, origin)
     return { checkpoint, lastRestoreNumber: await sink.lastRestoreNumber(checkpoint, knownRestore) }
   } catch (error) {
-    throw error instanceof CheckpointRefusedError ? error : new CheckpointRefusedError('sink-away', errorMessageOf(error))
+    throw error instanceof CheckpointRefusedError ? error : new CheckpointRefusedError('sink-away', getErrorMessage(error))
   }
 }
 
@@ -68,7 +68,7 @@ export const createCheckpointPublisher = (
   let failure: string | undefined
 
   const recordFailure = (error: unknown): void => {
-    const message = errorMessageOf(error)
+    const message = getErrorMessage(error)
     if (message !== failure) {
       logger.warn({ err: error }, 'Could not read from or write to the checkpoint sink')
     }
@@ -80,7 +80,7 @@ export const createCheckpointPublisher = (
    */
   const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): SignedTreeHead | undefined => {
     const checkpoint = parseSinkCheckpoint(sink, note, origin)
-    if (isLostInRestore(checkpoint, restore)) {
+    if (wasCheckpointLostInRestore(checkpoint, restore)) {
       return undefined
     }
     const result = verifyCheckpoint(note, verifiers)

@@ -90,7 +90,7 @@ export const formatLeafDigestLine = (hints: Uint8Array): string => `leaves ${toB
 const hintSize = 4
 
 /** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
-export const createLeafHashPrefixList = () => {
+export const createLeafHashPrefixCollector = () => {
   let buffer = new Uint8Array(1024 * hintSize)
   let length = 0
   return {

@@ -3,10 +3,10 @@ import { readLastCheckpoint } from '../checkpoints/checkpoint-stream.js'
 import { describeInconsistency, findMismatches, selectTreeHeadsToVerify, type SignedTreeHead } from '../checkpoints/continuity.js'
 import { toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf } from '../merkle/tree.js'
-import { readRestores, type RestoredLog } from './restore-stream.js'
+import { readRestores, type RestoredLogState } from './restore-stream.js'
 import { hasUnacknowledgedGaps, listUnacknowledgedRanges, scanAuditedStreams } from './scan-log.js'
 
-export interface LogInspection extends Omit<RestoredLog, 'lastNumberElsewhere'> {
+export interface LogInspection extends Omit<RestoredLogState, 'lastNumberElsewhere'> {
   /** The reason why checkpoint signing is blocked until a restore is acknowledged. Undefined if the log has no such problem. */
   readonly problem: string | undefined
 }

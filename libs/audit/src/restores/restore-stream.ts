@@ -34,7 +34,7 @@ export interface RestoreAcknowledgment {
 }
 
 /** The state of the log at the time a restore is acknowledged. */
-export interface RestoredLog {
+export interface RestoredLogState {
   readonly head: TreeHead
   readonly intactSize: number
   readonly lostCheckpoints: readonly SignedTreeHead[]
@@ -55,7 +55,7 @@ export interface RestoredLog {
  */
 export const appendRestore = async (
   store: EventStore,
-  { head, intactSize, lostCheckpoints, missing, previous, lastNumberElsewhere }: RestoredLog,
+  { head, intactSize, lostCheckpoints, missing, previous, lastNumberElsewhere }: RestoredLogState,
   { reason, requestedBy, metadata }: RestoreAcknowledgment,
 ): Promise<RestoreRecord | undefined> => {
   const largest = lostCheckpoints.toSorted((a, b) => b.size - a.size)[0]

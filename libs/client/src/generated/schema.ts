@@ -65,7 +65,7 @@ export interface paths {
     }
     /**
      * Get a room, now or at a point in time
-     * @description With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first event of the room returns 404 `/problems/room-not-known-at`. The history and ownership endpoints do the same.
+     * @description With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. If the time is before the first event of the room, the response is 404 `/problems/room-not-known-at`. This also applies to the history and ownership endpoints.
      */
     get: operations['getRoom']
     put?: never
@@ -730,7 +730,7 @@ export interface paths {
     put?: never
     /**
      * Change a consumer's position in the event feed
-     * @description Events after the new position are delivered again. Acknowledging events that were delivered before the position changed returns 409.
+     * @description Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.
      */
     post: operations['seekConsumer']
     delete?: never
@@ -798,7 +798,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List broadcasts with their open time, their time on air, their owners, and audience statistics
+     * List broadcasts with their duration, time on air, owners, and audience statistics
      * @description `seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.
      */
     get: operations['listBroadcasts']
@@ -879,7 +879,7 @@ export interface paths {
     }
     /**
      * Get the latest checkpoint as a signed note (C2SP tlog-checkpoint)
-     * @description The response is 409 if the log is not consistent with an earlier checkpoint. No checkpoints are signed in that state.
+     * @description The response is 409 if the log is not consistent with an earlier checkpoint. In that case, no new checkpoints are signed.
      */
     get: operations['getLatestCheckpoint']
     put?: never
@@ -936,7 +936,7 @@ export interface paths {
     put?: never
     /**
      * Acknowledge that events were lost, and resume signing
-     * @description The service stops signing checkpoints if the log no longer extends an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. The response is 409 if there is nothing to acknowledge.
+     * @description The service stops signing checkpoints if the log is no longer consistent with an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. The response is 409 if there is nothing to acknowledge.
      */
     post: operations['acknowledgeRestore']
     delete?: never
@@ -1087,7 +1087,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List anomalies and the IDs of the events involved
+     * List anomalies with the IDs of their related events
      * @description An anomaly is an irregularity in the history of a room, such as a late callback. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If you set a custom `lateMs` (other than 60000) without a `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAnomalies']
@@ -1214,7 +1214,7 @@ export interface paths {
     put?: never
     /**
      * Erase an account
-     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
+     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
      */
     post: operations['eraseAccount']
     delete?: never
@@ -1403,7 +1403,7 @@ export interface components {
       owner?: string
       /** @description Number of seats for the AudioSalon and Karaoke templates. A video template may override it. */
       maxSeatCount?: number
-      /** @description Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools, which makes the room eligible for the vendor's automatic recording. The vendor bills for recording. */
+      /** @description Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools. Enabling it makes the room eligible for automatic recording, which the vendor bills for. */
       isUnlimitedRoomEnabled?: boolean
       /** @description Whether the vendor records the room. Takes effect only if isUnlimitedRoomEnabled is true. If omitted, the recording setting in the vendor's console applies. */
       isCloudRecordEnabled?: boolean
@@ -1426,7 +1426,7 @@ export interface components {
        * @enum {string}
        */
       takeSeatMode?: 'FreeToTake' | 'ApplyToTake'
-      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
+      /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
       reason?: string
     }
     UpdateRoomBody: {
@@ -1451,11 +1451,11 @@ export interface components {
       takeSeatMode?: 'FreeToTake' | 'ApplyToTake'
       /** @description An announcement for the audience. At most 100 bytes. */
       notice?: string
-      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
+      /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
       reason?: string
     }
     ChangeOwnerBody: {
-      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
+      /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
       reason?: string
       /** @description The new owner's account. At most 32 bytes. */
       newOwner: string
@@ -1473,10 +1473,10 @@ export interface components {
       since?: string
     }
     ImportBody: {
-      /** @description Lines in the format that `room-ledger import` reads, each as a string. */
+      /** @description The lines to import, as strings. They have the same format as the input of `room-ledger import`. */
       lines: string[]
       /**
-       * @description The line number of each line in the source file. Send this when you split a file across several requests, because identical permission callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.
+       * @description The line number of each line in the source file. Send this when you split a file across several requests. Identical approval callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.
        * @example [
        *       1
        *     ]
@@ -1558,7 +1558,7 @@ export interface components {
       )[]
     }
     RestoreBody: {
-      /** @description Why events were lost. It is stored permanently and appears in every export. At most 1024 bytes. */
+      /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
       reason: string
     }
     ReviewsBody: {
@@ -1603,7 +1603,7 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description What to do where the account occurs as a word in a room ID or in text, which may be a coincidence. The default is `replace` if the account has at least 8 bytes in UTF-8, and `keep` otherwise.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
@@ -1660,7 +1660,7 @@ export interface components {
       lastHour: number
       /** Format: date-time */
       lastFoundAt: string | null
-      /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
+      /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last such change was found. */
       callbacksMissing: boolean
     }
     ChecklistItem: {
@@ -1744,7 +1744,7 @@ export interface components {
         count: number
         greatestLag: number
       }
-      /** @description The number of webhooks in each state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists the webhooks in either state, and shows when each one's oldest undelivered event started waiting. */
+      /** @description The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed` webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event started waiting. */
       deliveries: {
         notTaken: {
           name: string
@@ -2092,7 +2092,7 @@ export interface components {
       note: string
     }
     CheckpointsPage: {
-      /** @description The download path and hex SHA-256 hash of the export verifier. The hash matches the file in this release's source code. */
+      /** @description The download path of the export verifier, and its SHA-256 hash in hex. The verifier file in this release's source code has the same hash. */
       verifier: {
         path: string
         sha256: string
@@ -2107,7 +2107,7 @@ export interface components {
       candidates?: string[]
       sentence: string
     }
-    /** @description The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, as far as is known today. */
+    /** @description The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, based on all events recorded so far. */
     OwnerAtTime: {
       roomId: string
       /** Format: date-time */
@@ -2193,9 +2193,9 @@ export interface components {
       contentSha256?: string
       /** @description The body of the callback, or an empty string if the body was erased. */
       body: string
-      /** @description The callback's `RoomId`. It is saved when the body of a callback that produced no room event is erased, so that a later import can recognize and skip the callback. */
+      /** @description The callback's `RoomId`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and skip the callback. */
       roomId?: string
-      /** @description The callback's `EventTime`. It is saved when the body of a callback that produced no room event is erased, so that a later import can recognize and skip the callback. */
+      /** @description The callback's `EventTime`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and skip the callback. */
       eventTime?: string
       /** @description The rest of the HTTP request. Stored only if callback forwarding is enabled. */
       request?: components['schemas']['CallbackRequest']
@@ -2223,7 +2223,7 @@ export interface components {
       id: string
       onBehalfOf?: string
     }
-    /** @description A signed checkpoint that the log no longer extends. */
+    /** @description A signed checkpoint that the log is no longer consistent with. */
     LostCheckpoint: {
       size: number
       /** @description The root hash in base64. */
@@ -2611,11 +2611,11 @@ export interface components {
       /** @description The affected room. It is null for `admin-account`. */
       roomId: string | null
     }
-    /** @description An occurrence of the account in text, which may be a coincidence. */
+    /** @description An occurrence of the account ID in a text field. It may be a coincidence rather than a reference to the account. */
     Mention: {
       /** @description The room that the text belongs to, or null if there is none. */
       roomId: string | null
-      /** @description Where the text is, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
+      /** @description The field that contains the mention, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
       field: string
       /** @description The match and the text around it. */
       excerpt: string
@@ -2644,7 +2644,7 @@ export interface components {
       /** @description The manual steps that remain after the erasure. */
       remaining: string[]
     }
-    /** @description Counts the occurrences of the account in text, which may be coincidences. */
+    /** @description The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
     MentionCounts: {
       total: number
       /** @description The number of mentions that the erasure leaves in place. */
@@ -2654,7 +2654,7 @@ export interface components {
       erasureId: string
       /** @enum {string} */
       status: 'running' | 'done'
-      /** @description Missing if the erasure was recorded without counting them. */
+      /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
@@ -2669,7 +2669,7 @@ export interface components {
       erasureId: string
       /** @enum {string} */
       status: 'running' | 'done'
-      /** @description Missing if the erasure was recorded without counting them. */
+      /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
@@ -2982,7 +2982,7 @@ export interface components {
       indexLag?: number
     }
     DriftReport: {
-      /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of those rooms that are not marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
+      /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
@@ -4046,7 +4046,7 @@ export interface operations {
   listRooms: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4297,7 +4297,7 @@ export interface operations {
   getRoom: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
@@ -4386,7 +4386,7 @@ export interface operations {
   destroyRoom: {
     parameters: {
       query?: {
-        /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
+        /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
         reason?: string
       }
       header?: {
@@ -4769,7 +4769,7 @@ export interface operations {
   getRoomHistory: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4863,7 +4863,7 @@ export interface operations {
   getRoomOwners: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4939,7 +4939,7 @@ export interface operations {
   listRoomOperations: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5025,7 +5025,7 @@ export interface operations {
   listOperations: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5108,7 +5108,7 @@ export interface operations {
   getOperation: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
       }
       header?: {
@@ -5178,7 +5178,7 @@ export interface operations {
   listOwnerships: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5711,7 +5711,7 @@ export interface operations {
   listQuarantine: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -6711,7 +6711,7 @@ export interface operations {
         limit?: number
         /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
         wait?: number
-        /** @description Return the newest matching events instead, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search stops going back after 50,000 events. */
+        /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
         last?: number
       }
       header?: {
@@ -7361,15 +7361,15 @@ export interface operations {
   listBroadcasts: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Only broadcasts that had not ended by this time. Unix milliseconds, or a date in `zone`, are also accepted. */
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
         from?: string
-        /** @description Only broadcasts that started before this time. Unix milliseconds, or a date in `zone`, are also accepted. */
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7377,7 +7377,7 @@ export interface operations {
         roomId?: string
         /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
         minSeconds?: number
-        /** @description The time zone in which days begin: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
@@ -7467,11 +7467,11 @@ export interface operations {
   sumBroadcasts: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
-        /** @description Only broadcasts that had not ended by this time. Unix milliseconds, or a date in `zone`, are also accepted. */
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
         from?: string
-        /** @description Only broadcasts that started before this time. Unix milliseconds, or a date in `zone`, are also accepted. */
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7479,13 +7479,13 @@ export interface operations {
         roomId?: string
         /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
         minSeconds?: number
-        /** @description The time zone in which days begin: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
         bom?: boolean
-        /** @description How to group the totals. `owner-day` returns one item per account and day, as a pay statement needs. Default: owner. */
+        /** @description How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner. */
         by?: 'owner' | 'day' | 'room' | 'owner-day'
         /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
         limit?: number
@@ -7552,7 +7552,7 @@ export interface operations {
   listOnAir: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -7945,11 +7945,11 @@ export interface operations {
       query?: {
         /** @description `ndjson` (default) can be verified, and `csv` is for reading. */
         format?: 'ndjson' | 'csv'
-        /** @description Export only events for this room. Its on-air events are included only if `types` names them. Returns 404 if the room is not in the ledger. */
+        /** @description Export only events for this room. On-air events are included only if they are listed in `types`. Returns 404 if the room is not in the ledger. */
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
-        /** @description Export only the events that an erasure of this account would change, with the default for `mentions`. Use it to answer a data access request. */
+        /** @description Export only the events that an erasure of this account would change, assuming the default `mentions` option. Use this filter to respond to a data access request. */
         subject?: string
         /** @description Export only events that occurred at or after this time. Unix milliseconds are also accepted. */
         from?: string
@@ -7961,7 +7961,7 @@ export interface operations {
         bom?: boolean
         /** @description The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed. */
         size?: number
-        /** @description The size of a checkpoint that you already hold. A filtered export then includes a proof that the log grew from it. NDJSON only. */
+        /** @description The size of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only. */
         consistentWith?: number
         /** @description Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`. */
         after?: string
@@ -8345,7 +8345,7 @@ export interface operations {
   listAnomalies: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -8361,7 +8361,7 @@ export interface operations {
         since?: string
         /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number
-        /** @description Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both. */
+        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both. */
         routine?: boolean
       }
       header?: {
@@ -8438,7 +8438,7 @@ export interface operations {
   countOpenAnomalies: {
     parameters: {
       query?: {
-        /** @description Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both. */
+        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both. */
         routine?: boolean
       }
       header?: {

@@ -8,6 +8,6 @@ export { createCallbackForwarder, forwardingStreamNames, type CallbackForwarder 
 export { createDeliveryClient } from './delivery-client.js'
 export { listManualErasureSteps } from './unerased-copies.js'
 export { generateWebhookSecret, validateWebhookSecret } from './signature.js'
-export { maxStreamsDeferredPerSkip, skipDelivery, type SkipFailureReason } from './skip.js'
+export { maxPendingStreamsWhenSkipping, skipDelivery, type SkipFailureReason } from './skip.js'
 export { listFailingStreams, resetRetries } from './delivery-state.js'
 export { createWebhookDispatcher, getWebhookSettings, getActiveSecrets, webhookStreamNames } from './webhook-dispatcher.js'

@@ -24,7 +24,7 @@ interface SkipOptions {
  * A skip is rejected if more than this many other streams have undelivered events that precede the skipped event. Each of those streams
  * needs its own stored cursor, so that its events are still delivered.
  */
-export const maxStreamsDeferredPerSkip = 200
+export const maxPendingStreamsWhenSkipping = 200
 
 /**
  * `lost` means that the target's saved cursor cannot be resolved. `too-far` means that too many other streams have undelivered events
@@ -52,7 +52,7 @@ export const skipDelivery = async (
   const isAhead = position > currentPosition
   const lanes = new Map(Object.entries(getStreamsWithBacklog(state)))
   if (isAhead) {
-    const maxLanes = lanes.size + maxStreamsDeferredPerSkip + 1
+    const maxLanes = lanes.size + maxPendingStreamsWhenSkipping + 1
     for await (const event of after(currentPosition)) {
       if (event.position > position) {
         break

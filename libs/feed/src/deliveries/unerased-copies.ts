@@ -26,12 +26,12 @@ export const listManualErasureSteps = async ({ consumers, webhooks, keepsOrigina
   if (keepsOriginals) {
     instructions.push(
       "EventStoreDB still has the account's data on disk. To remove it, move to a new store with `room-ledger migrate`, then delete the old store.",
-      'Until then, anyone who can read EventStoreDB directly can still read the original events, the entries in the `roomHistory-` and `ownerTrail-` streams, and the old stream names, and can tell who was erased. Restrict read access to the server.',
-      'Programs that subscribe to EventStoreDB directly must apply the stream `rewrittenEvents` to their copies. See docs/how-to/subscribe-to-eventstoredb.md.',
+      'Until then, anyone who can read EventStoreDB directly can still read the original events, the entries in the `roomHistory-` and `ownerTrail-` streams, and the old stream names. This data reveals who was erased, so restrict read access to the server.',
+      'Programs that subscribe to EventStoreDB directly must update their copies with the changes in the `rewrittenEvents` stream. See docs/how-to/subscribe-to-eventstoredb.md.',
     )
   } else {
     instructions.push(
-      'Other programs that hold the SQLite file open must reopen it once the status is `done`, because the erasure replaces the file. Their queries fail until they do. While one of them has a transaction open, the erasure stays `running`.',
+      'The erasure replaces the SQLite file. Other programs that have the file open must reopen it once the status is `done`, or their queries will fail. While any of those programs has a transaction open, the erasure stays `running`.',
     )
   }
   for (const reader of unnotifiedReaders) {

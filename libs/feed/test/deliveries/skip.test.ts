@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { maxStreamsDeferredPerSkip, skipDelivery } from '../../src/deliveries/skip.js'
+import { maxPendingStreamsWhenSkipping, skipDelivery } from '../../src/deliveries/skip.js'
 import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
 
 const now = '2026-03-26T17:29:16.000Z'
@@ -55,10 +55,10 @@ describe('skipping the delivery of an event', () => {
 
   it('fails if the cursor is invalid, or if too many other rooms have earlier events that are still undelivered', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
-    const wide = createLog(Array.from({ length: maxStreamsDeferredPerSkip + 2 }, (_, n) => `room-${n}`))
-    expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip + 1)).toBe('too-far')
-    expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip)).toMatchObject({
-      place: String(maxStreamsDeferredPerSkip),
+    const wide = createLog(Array.from({ length: maxPendingStreamsWhenSkipping + 2 }, (_, n) => `room-${n}`))
+    expect(await wide.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping + 1)).toBe('too-far')
+    expect(await wide.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping)).toMatchObject({
+      place: String(maxPendingStreamsWhenSkipping),
     })
   })
 })

@@ -7,7 +7,7 @@ export { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } f
 export type { Projector } from './projector.js'
 export { openProjector, type ReadModelWriter, type ProjectorOptions } from './open-projector.js'
 export { createLogCheckpointWriter, readLogCheckpoint } from './log-checkpoint.js'
-export { errorMessageOf } from './error-message.js'
+export { getErrorMessage } from './error-message.js'
 export { openReadModelReader } from './derived-file-reader.js'
 export { serveProjectors, type ProjectorHostFactory } from './serve-projectors.js'
 export { startProjectorThread, type ProjectorThread } from './start-projector-thread.js'

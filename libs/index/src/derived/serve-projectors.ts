@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { DestinationStream } from 'pino'
 import type { EventLog, RewriteSummary } from '#store'
 import type { ProjectorStatus, Projector } from './projector.js'
-import { errorMessageOf } from './error-message.js'
+import { getErrorMessage } from './error-message.js'
 
 /** A request from the main thread. `hurry` makes all projectors read new events now. `close` stops them and closes their store. */
 export type ProjectorRequest =
@@ -32,7 +32,7 @@ interface ProjectorHost {
 const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> =>
   error instanceof Error
     ? { name: error.name, message: error.message, stack: error.stack ?? '' }
-    : { name: '', message: errorMessageOf(error) }
+    : { name: '', message: getErrorMessage(error) }
 
 /** The worker side of `startProjectorThread`. Opens the projectors and handles the requests that arrive on the port. */
 export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): void => {

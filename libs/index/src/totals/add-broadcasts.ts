@@ -8,7 +8,7 @@ import {
   matchesBroadcastFilters,
   type TotalsQuery,
 } from './totals-query.js'
-import { totalsOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
+import { totalsFieldOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
 
 const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
 
@@ -51,18 +51,18 @@ const addSimpleBroadcasts = (
       continue
     }
     const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : leader[broadcast]!)
-    totals[rowStart + totalsOffsets.isUsed] = 1
-    totals[rowStart + totalsOffsets.ms]! += to[broadcast]! - from[broadcast]!
-    totals[rowStart + totalsOffsets.broadcasts]! += 1
-    totals[rowStart + totalsOffsets.uncertain]! += isUncertain[broadcast]!
-    totals[rowStart + totalsOffsets.withIdleTime]! += Number(cause[broadcast] === idleCause)
-    totals[rowStart + totalsOffsets.withoutOnAir]! += 1 - hasOnAir[broadcast]!
-    totals[rowStart + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
-    totals[rowStart + totalsOffsets.viewers]! += viewers[broadcast]! || 0
-    totals[rowStart + totalsOffsets.giftsSent]! += giftsSent[broadcast]! || 0
-    totals[rowStart + totalsOffsets.giftCoins]! += giftCoins[broadcast]! || 0
-    totals[rowStart + totalsOffsets.giftSenders]! += giftSenders[broadcast]! || 0
-    totals[rowStart + totalsOffsets.likes]! += likes[broadcast]! || 0
+    totals[rowStart + totalsFieldOffsets.isUsed] = 1
+    totals[rowStart + totalsFieldOffsets.ms]! += to[broadcast]! - from[broadcast]!
+    totals[rowStart + totalsFieldOffsets.broadcasts]! += 1
+    totals[rowStart + totalsFieldOffsets.uncertain]! += isUncertain[broadcast]!
+    totals[rowStart + totalsFieldOffsets.withIdleTime]! += Number(cause[broadcast] === idleCause)
+    totals[rowStart + totalsFieldOffsets.withoutOnAir]! += 1 - hasOnAir[broadcast]!
+    totals[rowStart + totalsFieldOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
+    totals[rowStart + totalsFieldOffsets.viewers]! += viewers[broadcast]! || 0
+    totals[rowStart + totalsFieldOffsets.giftsSent]! += giftsSent[broadcast]! || 0
+    totals[rowStart + totalsFieldOffsets.giftCoins]! += giftCoins[broadcast]! || 0
+    totals[rowStart + totalsFieldOffsets.giftSenders]! += giftSenders[broadcast]! || 0
+    totals[rowStart + totalsFieldOffsets.likes]! += likes[broadcast]! || 0
   }
   return remaining
 }
@@ -79,16 +79,16 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
     }
     forEachTimeBucket(query, period, (bucket, since, until) => {
       const row = table.useRow(bucket, room[broadcast]!, period.account)
-      table.add(row, totalsOffsets.ms, until - since)
+      table.add(row, totalsFieldOffsets.ms, until - since)
       // An account can be the owner more than once during a broadcast. Count the broadcast only once for that account.
-      if (table.get(row, totalsOffsets.last) === broadcast + 1) {
+      if (table.get(row, totalsFieldOffsets.last) === broadcast + 1) {
         return
       }
-      table.set(row, totalsOffsets.last, broadcast + 1)
-      table.add(row, totalsOffsets.broadcasts, 1)
-      table.add(row, totalsOffsets.uncertain, isUncertain[broadcast]!)
-      table.add(row, totalsOffsets.withIdleTime, Number(cause[broadcast] === idleCause))
-      table.add(row, totalsOffsets.withoutOnAir, 1 - hasOnAir[broadcast]!)
+      table.set(row, totalsFieldOffsets.last, broadcast + 1)
+      table.add(row, totalsFieldOffsets.broadcasts, 1)
+      table.add(row, totalsFieldOffsets.uncertain, isUncertain[broadcast]!)
+      table.add(row, totalsFieldOffsets.withIdleTime, Number(cause[broadcast] === idleCause))
+      table.add(row, totalsFieldOffsets.withoutOnAir, 1 - hasOnAir[broadcast]!)
     })
   }
   addStatistics(broadcasts, query, table, broadcast)
@@ -113,9 +113,9 @@ const addStatistics = (
     return
   }
   const row = table.useRow(findTimeBucket(latestEnd - 1, starts), columns.room[broadcast]!, longestOwner)
-  table.add(row, totalsOffsets.withoutStatistics, 1 - columns.hasTotals[broadcast]!)
+  table.add(row, totalsFieldOffsets.withoutStatistics, 1 - columns.hasTotals[broadcast]!)
   for (const name of vendorStatistics) {
-    table.add(row, totalsOffsets[name], columns[name][broadcast]! || 0)
+    table.add(row, totalsFieldOffsets[name], columns[name][broadcast]! || 0)
   }
 }
 

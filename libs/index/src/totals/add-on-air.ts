@@ -9,10 +9,10 @@ import {
   matchesBroadcastFilters,
   type TotalsQuery,
 } from './totals-query.js'
-import { totalsOffsets, type TotalsTable } from './totals-table.js'
+import { totalsFieldOffsets, type TotalsTable } from './totals-table.js'
 
 /** Adds the on-air periods of the broadcasts in `[startIndex, endIndex)` to the totals. */
-export const addOnAirToTotals = (
+export const addOnAirTimeToTotals = (
   broadcasts: BroadcastColumns,
   query: TotalsQuery,
   table: TotalsTable,
@@ -52,7 +52,7 @@ const addBroadcastOnAirTime = (broadcasts: BroadcastColumns, query: TotalsQuery,
   for (const interval of mergeIntervals(intervals)) {
     forEachTimeBucket(query, interval, (bucket, since, until) => {
       const row = table.useRow(bucket, columns.room[broadcast]!, columns.leader[broadcast]!)
-      table.add(row, totalsOffsets.onAirMs, until - since)
+      table.add(row, totalsFieldOffsets.onAirMs, until - since)
     })
   }
 }

@@ -4,9 +4,9 @@ import type { BroadcastColumns } from '../broadcast-columns.js'
 import { createTopKSelector } from '../top-k.js'
 import { AccountTimeCalculator } from './account-time.js'
 import { addBroadcastsToTotals } from './add-broadcasts.js'
-import { addOnAirToTotals } from './add-on-air.js'
+import { addOnAirTimeToTotals } from './add-on-air.js'
 import { isGroupedByDay, isGroupedByOwner, type TotalsGrouping, type TotalsQuery } from './totals-query.js'
-import { totalsOffsets, totalsRowWidth, TotalsTable } from './totals-table.js'
+import { totalsFieldOffsets, totalsRowWidth, TotalsTable } from './totals-table.js'
 
 /** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
 export interface TimeBucket {
@@ -86,7 +86,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
 
     for (const [start, end] of splitIntoSteps(size)) {
       addBroadcastsToTotals(broadcasts, query, table, start, end)
-      addOnAirToTotals(broadcasts, query, table, start, end)
+      addOnAirTimeToTotals(broadcasts, query, table, start, end)
       yield
     }
 
@@ -152,13 +152,13 @@ function* selectPage(
   const compareNames = (a: number, b: number): number => (nameOf(a) < nameOf(b) ? -1 : 1)
   const compare = isGroupedByDay(by)
     ? (a: number, b: number): number => table.getBucket(a) - table.getBucket(b) || compareNames(a, b)
-    : (a: number, b: number): number => table.get(b, totalsOffsets.ms) - table.get(a, totalsOffsets.ms) || compareNames(a, b)
+    : (a: number, b: number): number => table.get(b, totalsFieldOffsets.ms) - table.get(a, totalsFieldOffsets.ms) || compareNames(a, b)
 
   const topRows = createTopKSelector(skip + limit, compare)
   let cutoff: number | undefined
   for (const [start, end] of splitIntoSteps(table.rowCount)) {
     for (let row = start; row < end; row += 1) {
-      if (table.get(row, totalsOffsets.isUsed) === 1 && (cutoff === undefined || compare(row, cutoff) < 0)) {
+      if (table.get(row, totalsFieldOffsets.isUsed) === 1 && (cutoff === undefined || compare(row, cutoff) < 0)) {
         cutoff = topRows.add(row)
       }
     }
@@ -186,16 +186,16 @@ const describeGroup = (
 }
 
 const readTotals = (table: TotalsTable, row: number): Omit<BroadcastTotals, 'key'> => ({
-  seconds: table.get(row, totalsOffsets.ms) / 1000,
-  broadcasts: table.get(row, totalsOffsets.broadcasts),
-  viewers: table.get(row, totalsOffsets.viewers),
-  giftsSent: table.get(row, totalsOffsets.giftsSent),
-  giftCoins: table.get(row, totalsOffsets.giftCoins),
-  giftSenders: table.get(row, totalsOffsets.giftSenders),
-  likes: table.get(row, totalsOffsets.likes),
-  withoutStatistics: table.get(row, totalsOffsets.withoutStatistics),
-  uncertain: table.get(row, totalsOffsets.uncertain),
-  withIdleTime: table.get(row, totalsOffsets.withIdleTime),
-  onAirSeconds: table.get(row, totalsOffsets.onAirMs) / 1000,
-  withoutOnAir: table.get(row, totalsOffsets.withoutOnAir),
+  seconds: table.get(row, totalsFieldOffsets.ms) / 1000,
+  broadcasts: table.get(row, totalsFieldOffsets.broadcasts),
+  viewers: table.get(row, totalsFieldOffsets.viewers),
+  giftsSent: table.get(row, totalsFieldOffsets.giftsSent),
+  giftCoins: table.get(row, totalsFieldOffsets.giftCoins),
+  giftSenders: table.get(row, totalsFieldOffsets.giftSenders),
+  likes: table.get(row, totalsFieldOffsets.likes),
+  withoutStatistics: table.get(row, totalsFieldOffsets.withoutStatistics),
+  uncertain: table.get(row, totalsFieldOffsets.uncertain),
+  withIdleTime: table.get(row, totalsFieldOffsets.withIdleTime),
+  onAirSeconds: table.get(row, totalsFieldOffsets.onAirMs) / 1000,
+  withoutOnAir: table.get(row, totalsFieldOffsets.withoutOnAir),
 })

@@ -1,7 +1,7 @@
 import type { TotalsGrouping } from './totals-query.js'
 
 /** The offset of each field in a row of totals. */
-export const totalsOffsets = {
+export const totalsFieldOffsets = {
   ms: 0,
   broadcasts: 1,
   viewers: 2,
@@ -71,7 +71,7 @@ export class TotalsTable {
   useRow(bucket: number, room: number, account: number): number {
     const row = this.findRow(bucket, room, account) ?? this.addOwnerDayRow(account * this.bucketCount + bucket)
     this.reserve(row + 1)
-    this.values[row * totalsRowWidth + totalsOffsets.isUsed] = 1
+    this.values[row * totalsRowWidth + totalsFieldOffsets.isUsed] = 1
     return row
   }
 

@@ -4,7 +4,7 @@ import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import { withoutForeignEvents, type EventStore, type RecordedEvent } from '#store'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
-import { getCallback } from '../erasure/rules/stored-callback.js'
+import { getCallbackEvidence } from '../erasure/rules/stored-callback.js'
 import { callbackStreams, erasuresStream } from '../streams.js'
 import { isPassthroughCallback } from './raw-callback.js'
 
@@ -35,7 +35,7 @@ const identifyEvent = (event: RecordedEvent): CallbackIdentity | undefined => {
   if (typeof data['roomId'] === 'string' && metadata['source'] === 'callback') {
     return { command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }
   }
-  const callback = getCallback(event)
+  const callback = getCallbackEvidence(event)
   if (!callback) {
     return undefined
   }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { mapInSlices } from '#async'
+import { mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
@@ -8,10 +8,10 @@ import { createErasureMetadata } from './erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
 import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
 import { assignNewIds } from './rules/event-ids.js'
-import { emptyForeignEvent, listForeignStrings } from './rules/foreign-event.js'
+import { clearForeignEvent, listStringsInForeignEvent } from './rules/foreign-event.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
-import { renameInCursor, renameStream } from './rules/room-references.js'
+import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
 import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
 
 export const mentionPolicies = ['replace', 'keep'] as const
@@ -123,9 +123,9 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
    */
   const redactForeign = (event: RecordedEvent): RecordedEvent => {
     const roomId = getRoomIdOfStream(event.stream) ?? null
-    const matches = listForeignStrings(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)
+    const matches = listStringsInForeignEvent(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)
     const stream = renameStream(event.stream, handleRoomId)
-    return matches.length === 0 && stream === event.stream ? event : { ...emptyForeignEvent(event), stream }
+    return matches.length === 0 && stream === event.stream ? event : { ...clearForeignEvent(event), stream }
   }
 
   /**
@@ -176,7 +176,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
   }
 
   const updateReference: FieldMapper = (value, kind) =>
-    kind === 'other' ? (newIds.get(value) ?? renameInCursor(value, renameRoom)) : value
+    kind === 'other' ? (newIds.get(value) ?? renameRoomsInCursor(value, renameRoom)) : value
 
   /** Updates the event's ID and its references to other events, and marks it as erased. Returns undefined if nothing has changed. */
   const finish = (before: RecordedEvent, redacted: RecordedEvent): EventReplacement | undefined => {
@@ -208,7 +208,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
         namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(stream)!))
       }
       const credentialIds = new Set(events.map(getCredentialId))
-      const redactedEvents = await mapInSlices(events, (event) =>
+      const redactedEvents = await mapWithoutBlocking(events, (event) =>
         redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds),
       )
       const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
@@ -224,7 +224,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
         newIds.set(oldId, newIds.get(oldId) ?? newId)
       }
-      const replacements = await mapInSlices(events, (event, index) => finish(event, redactedEvents[index]!))
+      const replacements = await mapWithoutBlocking(events, (event, index) => finish(event, redactedEvents[index]!))
       return replacements.filter((replacement) => replacement !== undefined)
     },
   }

@@ -268,7 +268,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
         unconfirmed.delete(request.account)
         logger.error(
           { erasureId: request.erasureId },
-          `Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request once it is no longer in use.`,
+          `Erasure ${request.erasureId} did not begin, because the account is now in use (for example, it owns an active room). Transfer or destroy its rooms, then repeat the request.`,
         )
       }
     }

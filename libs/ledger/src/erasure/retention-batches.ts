@@ -29,7 +29,7 @@ export interface ExpiredEvent {
 type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
 /** The suffix of the stream that receives an expired room's seat and presence events, as in `emptied-{uuid}-onAir`. */
-export const emptiedOnAirSuffix = '-onAir'
+export const expiredOnAirStreamSuffix = '-onAir'
 /** The stream that lists finished batches, so that startup does not have to search the log for their events. */
 const finishedBatchesStream = 'retentionBatches'
 /** An unfinished batch counts as abandoned after this long. Until then, another instance may still be working on it. */
@@ -45,7 +45,7 @@ const toReplacement = (erasureId: string, { event, stream = event.stream, data =
  * Removes the content of expired events, in batches that can be resumed after a failure or a crash. Callers must hold the rewrite lock.
  * Every asynchronous method can throw StoreUnavailableError.
  */
-export class RetentionBatches {
+export class RetentionBatchRunner {
   readonly #deps: RetentionBatchDeps
   readonly #recorder: ReturnType<typeof createErasureRecorder>
   /** The ID of the batch in flight. It stays set if the batch fails. */
@@ -178,7 +178,8 @@ export class RetentionBatches {
     for (const [stream, streamEvents] of eventsByRecordStream) {
       await append(stream, streamEvents, erasureId, 'room-ledger')
     }
-    const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(emptiedOnAirSuffix)
+    const isEmptiedRoom = (stream: string): boolean =>
+      stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(expiredOnAirStreamSuffix)
     this.#emptiedRoomsByBatch.set(erasureId, new Set(events.map(({ stream }) => stream).filter(isEmptiedRoom)).size)
   }
 

@@ -14,7 +14,7 @@ import {
   readExpiredCallbacks,
 } from './expired-data.js'
 import { readWholeStream } from './own-events.js'
-import { emptiedOnAirSuffix, RetentionBatches, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
+import { expiredOnAirStreamSuffix, RetentionBatchRunner, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
 interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDeps, 'logger' | 'retryPolicy'> {
@@ -49,7 +49,7 @@ const callbacksPerBatch = 5_000
 /** Removes the data that is older than the retention period. The Merkle leaves remain, so every proof stays valid. */
 export const createRetentionService = (deps: RetentionDeps) => {
   const { store, stamp, logger, days, scope = 'rooms', roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
-  const batches = new RetentionBatches(deps)
+  const batches = new RetentionBatchRunner(deps)
   const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
   const stopping = new AbortController()
   const resume = (): Promise<void> => withRewriteLock(store, () => batches.finishInterrupted())
@@ -97,7 +97,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
         const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
         const roomEvents = await readIfExpired(roomId, before)
         for (const event of roomEvents.length > 0 ? await readOnAirEvents(roomId) : []) {
-          expiredEvents.push({ event, stream: stream + emptiedOnAirSuffix })
+          expiredEvents.push({ event, stream: stream + expiredOnAirStreamSuffix })
         }
         for (const event of roomEvents) {
           expiredEvents.push({ event, stream })

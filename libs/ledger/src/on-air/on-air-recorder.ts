@@ -17,8 +17,8 @@ import type { CallbackExtension, ProcessedCallback } from '../extensions.js'
 import type { RoomLedger } from '../room-ledger.js'
 import { removeRecordedReports } from './hidden-duplicates.js'
 import { OnAirQuarantine } from './on-air-quarantine.js'
-import { decideOnAirEvents, listSeatHolders, withAccounts, type OnAirStreams } from './on-air-streams.js'
-import { listOwners, Participants, type ParticipantIndex } from './participants.js'
+import { decideOnAirEvents, listSeatHolders, withAccounts, type OnAirStreamStore } from './on-air-streams.js'
+import { listOwners, ParticipantTracker, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
 
 /**
@@ -38,7 +38,7 @@ type ValidCallback = SeatsCallback | PresenceCallback
 export interface OnAirRecorderDeps {
   readonly store: EventStore
   readonly ledger: RoomLedger
-  readonly streams: OnAirStreams
+  readonly streams: OnAirStreamStore
   readonly stamp: EnvelopeContext
   /** The index used to look up participants. If it is omitted, as in a local import, participants are looked up in the store. */
   readonly roomIndex?: ParticipantIndex
@@ -55,7 +55,7 @@ export interface OnAirRecorderDeps {
 export class OnAirRecorder implements CallbackExtension {
   private readonly deps: OnAirRecorderDeps
   private readonly buffer = new PresenceBuffer()
-  private readonly participants: Participants
+  private readonly participants: ParticipantTracker
   private readonly quarantine: OnAirQuarantine
   private readonly sweepTask: PeriodicTask
   /** The number of participant lookups in flight. */
@@ -66,7 +66,7 @@ export class OnAirRecorder implements CallbackExtension {
 
   constructor(deps: OnAirRecorderDeps) {
     this.deps = deps
-    this.participants = new Participants(deps.ledger, deps.streams, deps.roomIndex)
+    this.participants = new ParticipantTracker(deps.ledger, deps.streams, deps.roomIndex)
     this.quarantine = new OnAirQuarantine(deps.store, deps.stamp)
     this.sweepTask = new PeriodicTask({ intervalMs: sweepIntervalMs, runOnStart: true, run: () => this.sweep(), onError: deps.onError })
   }
@@ -265,7 +265,7 @@ export class OnAirRecorder implements CallbackExtension {
     return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'ignored' })
   }
 
-  private async appendChunk(roomId: string, callbacks: readonly ValidCallback[]): ReturnType<OnAirStreams['append']> {
+  private async appendChunk(roomId: string, callbacks: readonly ValidCallback[]): ReturnType<OnAirStreamStore['append']> {
     const { streams, hiddenEvents } = this.deps
     // The state cannot detect duplicates of events that were deleted or truncated. If there may be such events, write nothing yet.
     const result = await streams.append(roomId, (state) => {

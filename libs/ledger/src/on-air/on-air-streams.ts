@@ -119,7 +119,7 @@ export const decideOnAirEvents = (
 }
 
 /** Loads and appends to the `onAir-` streams, with optimistic concurrency. */
-export class OnAirStreams {
+export class OnAirStreamStore {
   private readonly aggregates: AggregateStore<OnAirState | undefined>
   private readonly ledger: RoomLedger
   private readonly stamp: EnvelopeContext

@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import type { Participant, RoomIndex } from '#index'
 import { getReportedOwners, type Fact } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
-import type { OnAirStreams } from './on-air-streams.js'
+import type { OnAirStreamStore } from './on-air-streams.js'
 
 /**
  * The maximum number of newly recorded participants to cache. They are needed only until the room index catches up, which normally takes
@@ -21,16 +21,16 @@ export const listOwners = (facts: readonly Fact[]): readonly string[] =>
   facts.map(getReportedOwners).flatMap(({ from, to }) => [from, to].filter((account) => account !== undefined))
 
 /** Distinguishes a room's participants from its viewers. A participant has owned the room or held one of its seats at some point. */
-export class Participants {
+export class ParticipantTracker {
   /** The participants that this instance has just recorded. The index may not have them yet. */
   private readonly recent = new LRUCache<string, true>({ maxSize: maxRecentParticipants, sizeCalculation: () => 1 })
   private readonly ledger: RoomLedger
-  private readonly streams: OnAirStreams
+  private readonly streams: OnAirStreamStore
   private readonly index: ParticipantIndex | undefined
   /** The last participant that `readNewInIndex` has read. The `id` is valid only in the index file that `fileId` identifies. */
   private cursor = { fileId: '', id: 0 }
 
-  constructor(ledger: RoomLedger, streams: OnAirStreams, index: ParticipantIndex | undefined) {
+  constructor(ledger: RoomLedger, streams: OnAirStreamStore, index: ParticipantIndex | undefined) {
     this.ledger = ledger
     this.streams = streams
     this.index = index

@@ -5,7 +5,7 @@ import { buildBroadcasts, findSeatDifferences, getOccupiedSeats, ledgerActor, ty
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../extensions.js'
 import type { OnAirRecorder } from './on-air-recorder.js'
-import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreams } from './on-air-streams.js'
+import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
 /**
@@ -17,7 +17,7 @@ const maxCachedRooms = 100_000
 export interface SeatReconcilerDeps {
   readonly live: Pick<LiveEngineClient, 'getSeatList'>
   readonly backgroundLive: Pick<LiveEngineClient, 'getSeatList'>
-  readonly streams: OnAirStreams
+  readonly streams: OnAirStreamStore
   readonly recorder: Pick<OnAirRecorder, 'addParticipants'>
   readonly now: () => string
 }

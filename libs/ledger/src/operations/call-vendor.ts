@@ -1,4 +1,4 @@
-import { isRoomAlreadyOwned, type CallPermit, type VendorCallResult } from '#live-engine'
+import { isRoomIdTakenByCaller, type CallPermit, type VendorCallResult } from '#live-engine'
 import {
   decideObservation,
   decideOutcome,
@@ -34,7 +34,7 @@ export const callVendorAndRecordOutcome = async (
   const result = await callVendor(permit)
   const { vendor } = result
   const existing =
-    kind === 'create-room' && vendor && isRoomAlreadyOwned(vendor) ? await checkExistingRoom(deps, operation, vendor) : undefined
+    kind === 'create-room' && vendor && isRoomIdTakenByCaller(vendor) ? await checkExistingRoom(deps, operation, vendor) : undefined
   const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
   const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
   if (observation) {

@@ -13,7 +13,7 @@ import type { Refusal } from '../refusal.js'
 import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import type { RequestAttribution } from './timeline/operation-index.js'
-import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
+import { getTimelineKnownAt, hasFactsAsOf, type RoomTimeline } from './timeline/room-timeline.js'
 
 interface OwnersQuery extends PointInTimeFilter {
   /** The maximum number of items per page. There is no limit by default, because an incomplete owner trail is of little use in an audit. */
@@ -42,7 +42,7 @@ export const readOwnerPage = async (
   const { roomId } = current
   const { at, knownAt } = query
   const timeline = await getTimelineKnownAt(current, knownAt)
-  if (!hasFactsAt(timeline, query)) {
+  if (!hasFactsAsOf(timeline, query)) {
     return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
   }
   const options: OwnerTrailOptions = {

@@ -1,9 +1,9 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { RoomIndex, Page, PageRequest } from '#index'
-import { limitTrailToTime, toAccountOwnership, wasOwnerAt, type Ownership, type PointInTimeFilter } from '#room'
+import { getOwnerTrailAsOf, toAccountOwnership, wasOwnerAt, type Ownership, type PointInTimeFilter } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
-import { readOwnerships, readOwnershipsNearTime } from './ownerships.js'
+import { readOwnerships, readOwnershipsAroundTime } from './ownerships.js'
 import { getTimelineKnownAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 /** Limits how many rooms and events are read for one page. When either limit is reached, the page ends even if it is not full. */
@@ -68,7 +68,7 @@ const readRoomOwnerships = async (
   const trail =
     at === undefined
       ? (await Array.fromAsync(readOwnerships(timeline))).flat()
-      : limitTrailToTime(await readOwnershipsNearTime(timeline, at), at)
+      : getOwnerTrailAsOf(await readOwnershipsAroundTime(timeline, at), at)
   return trail
     .filter(({ to }) => to === account)
     .flatMap((item) => {

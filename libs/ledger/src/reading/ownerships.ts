@@ -1,10 +1,10 @@
 import { yieldIfBusy } from '#async'
 import {
   buildOwnershipPeriods,
-  completeOwnerships,
+  updateOwnershipsFromLaterSegments,
   findOwnerInTrail,
   findSegmentAt,
-  limitTrailToTime,
+  getOwnerTrailAsOf,
   buildSegmentTimeline,
   toOwnerTrailEntry,
   type OwnerLookupResult,
@@ -36,13 +36,13 @@ export async function* readOwnerships(
   const lastSegment = at === undefined ? segments.length - 1 : findNextWithOwnerships(timeline, findSegmentAt(segments, at))
   for (let index = firstSegment; index <= lastSegment; index += 1) {
     if (segments[index]!.hasOwnerships) {
-      yield limitTrailToTime(await readSegmentOwnerships(timeline, index, at, readEntries), at)
+      yield getOwnerTrailAsOf(await readSegmentOwnerships(timeline, index, at, readEntries), at)
     }
   }
 }
 
 /** Returns the part of the owner trail around the given time. It includes every ownership that may have been in effect at that time. */
-export const readOwnershipsNearTime = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
+export const readOwnershipsAroundTime = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
   const { segments } = timeline
   const index = findSegmentAt(segments, at)
   const previous = segments.findLastIndex((segment, earlier) => earlier < index && segment.hasOwnerships)
@@ -59,7 +59,7 @@ export const readOwnershipsNearTime = async (timeline: RoomTimeline, at: string)
 export const readOwnerAt = async (timeline: RoomTimeline, at: string): Promise<OwnerLookupResult> => {
   const { roomId, segments, reader } = timeline
   const segment = segments[findSegmentAt(segments, at)]!
-  const items = await readOwnershipsNearTime(timeline, at)
+  const items = await readOwnershipsAroundTime(timeline, at)
   const { facts } = await reader.readSegment(roomId, segment)
   return findOwnerInTrail(items, [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)], at)
 }
@@ -94,5 +94,5 @@ const readSegmentOwnerships = async (
       reader.ownerships.set(segment, ownerships)
     }
   }
-  return completeOwnerships(segments, index, ownerships, at)
+  return updateOwnershipsFromLaterSegments(segments, index, ownerships, at)
 }

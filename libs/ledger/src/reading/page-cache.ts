@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { mapInSlices } from '#async'
+import { mapWithoutBlocking } from '#async'
 import { SerializedJson } from '#formats'
 import { isRefusal, type Refusal } from '../refusal.js'
 
@@ -22,7 +22,7 @@ const serializePage = async <Page extends object>(page: Page): Promise<Serialize
   }
   const emptyPage = JSON.stringify({ items: [], ...otherFields })
   const itemsStart = '{"items":['.length
-  const chunks = await mapInSlices(items, (item, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(item)}`))
+  const chunks = await mapWithoutBlocking(items, (item, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(item)}`))
   return new SerializedJson(
     page,
     Buffer.concat([Buffer.from(emptyPage.slice(0, itemsStart)), ...chunks, Buffer.from(emptyPage.slice(itemsStart))]),

@@ -74,7 +74,7 @@ const readOperationsAsOf = async (
 }
 
 /** Rebuilds a finished operation from the events that belong to it. */
-export const readEndedOperation = async (timeline: RoomTimeline, operationId: string): Promise<Operation | undefined> => {
+export const readFinishedOperation = async (timeline: RoomTimeline, operationId: string): Promise<Operation | undefined> => {
   const indexed = timeline.operations.get(operationId)
   const events = indexed ? await readOperationEvents(timeline, [indexed]) : []
   return buildOperations(events.toSorted((a, b) => a.revision - b.revision)).find((operation) => operation.operationId === operationId)

@@ -14,7 +14,7 @@ import {
 import { encodeRoomPosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
-import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
+import { getTimelineKnownAt, hasFactsAsOf, type RoomTimeline } from './timeline/room-timeline.js'
 
 /**
  * A query for a page of a room's history. Its cursor holds the revision of the last returned entry in the room's stream, so it stays valid
@@ -35,7 +35,7 @@ export const readHistoryPage = async (current: RoomTimeline, query: HistoryQuery
   const { roomId, operations } = current
   const { at, knownAt, limit, cursor } = query
   const timeline = await getTimelineKnownAt(current, knownAt)
-  if (!hasFactsAt(timeline, query)) {
+  if (!hasFactsAsOf(timeline, query)) {
     return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } } satisfies Refusal
   }
   // Also accept cursors from release 9db1f1e, which contain a second number after the revision.

@@ -1,5 +1,5 @@
 import {
-  acceptedButNotDoneCause,
+  notAppliedRejectionCause,
   decideObservation,
   decideOutcome,
   matchesRequestedState,
@@ -96,5 +96,5 @@ const decideResolution = (
     return 'contradicted'
   }
   const { statistics: _, ...vendor } = operation.vendor ?? {}
-  return reject(vendor, acceptedButNotDoneCause)
+  return reject(vendor, notAppliedRejectionCause)
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { decideOnAirEvents, OnAirStreams } from '../../src/on-air/on-air-streams.js'
+import { decideOnAirEvents, OnAirStreamStore } from '../../src/on-air/on-air-streams.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
 
 const report: PresenceCallback = {
@@ -23,7 +23,7 @@ describe('appending on-air events', () => {
       readStream: (...args) => server.readStream(...args),
     } as EventStore
     const stamp = { sdkAppId: 1, now: () => report.occurredAt }
-    const streams = new OnAirStreams(store, createRoomLedger(store, stamp, undefined, { cacheEpoch: () => epoch }), stamp)
+    const streams = new OnAirStreamStore(store, createRoomLedger(store, stamp, undefined, { cacheEpoch: () => epoch }), stamp)
     const deliver = async () => (await streams.append('show', (state) => decideOnAirEvents(state, [report]))).written
     expect(await deliver()).toEqual([true])
     expect(await deliver()).toEqual([false])

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
 import { StoreUnavailableError, type EventStore } from '#store'
-import { OnAirRecorder, OnAirStreams } from '../../src/on-air/index.js'
+import { OnAirRecorder, OnAirStreamStore } from '../../src/on-air/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
@@ -20,7 +20,7 @@ const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => 
   const stamp = { sdkAppId: 1, now: () => report.occurredAt }
   const ledger = createRoomLedger(store, stamp)
   const roomIndex = { status: () => ({ caughtUp }), isParticipant: () => false } as unknown as ParticipantIndex
-  const streams = new OnAirStreams(store, ledger, stamp)
+  const streams = new OnAirStreamStore(store, ledger, stamp)
   const recorder = new OnAirRecorder({ store, ledger, streams, stamp, roomIndex, onError: () => undefined })
   return recorder.afterReceive({ callback: { kind: 'ignored', command: '', onAir: report }, receipt: { kind: 'ignored' } })
 }

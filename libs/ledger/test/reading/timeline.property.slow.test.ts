@@ -25,7 +25,7 @@ import { longRooms } from '../../../room/test/recorded-rooms.js'
 import { readRoomLifeEnds } from '../../src/reading/life-ends.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
 import { readOwnerAt } from '../../src/reading/ownerships.js'
-import { readEndedOperation, readRoomAsOf } from '../../src/reading/room-as-of.js'
+import { readFinishedOperation, readRoomAsOf } from '../../src/reading/room-as-of.js'
 import { readHistoryPage, type HistoryQuery } from '../../src/reading/room-history.js'
 import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
 import { isRefusal, type Refusal } from '../../src/refusal.js'
@@ -183,7 +183,7 @@ it('returns the same query results as replaying the full history, even with late
           await expectSameOwners(timeline, room, asOf, limit)
           await expectSameLifeEnds(timeline, room)
           for (const operation of room.operations.filter((candidate) => !isOperationOpen(candidate))) {
-            expect(await readEndedOperation(timeline, operation.operationId)).toEqual(operation)
+            expect(await readFinishedOperation(timeline, operation.operationId)).toEqual(operation)
           }
           await expectSameRoom(timeline, room, asOf)
           for (const at of eventTimes.filter((_, place) => place % 11 === limit % 11)) {

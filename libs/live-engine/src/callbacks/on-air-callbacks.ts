@@ -62,7 +62,7 @@ const memberCallbackFields = new Set(['CallbackCommand', 'RoomId', 'EventType', 
  * Lists every account that a member callback names. Returns undefined if the list may be incomplete, because the body has an undocumented
  * field or `MemberList` is unreadable.
  */
-export const listNamedAccounts = (content: VendorObject, body: FieldReader): readonly string[] | undefined => {
+export const listAccountsInCallback = (content: VendorObject, body: FieldReader): readonly string[] | undefined => {
   if (Object.keys(content).some((field) => !memberCallbackFields.has(field))) {
     return undefined
   }

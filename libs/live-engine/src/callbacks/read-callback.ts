@@ -14,7 +14,7 @@ import {
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
 import { vendorLimits } from '../wire/limits.js'
 import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
-import { listNamedAccounts, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
+import { listAccountsInCallback, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackRoomEvent extends IncomingFact {
@@ -159,7 +159,7 @@ const readOnAirCallback = (
     if (isKept || command === seatsChangedCallbackType) {
       return { ...toUnrecognizedCallback(command, why), callback: toEvidence() }
     }
-    const accounts = listNamedAccounts(content, body)
+    const accounts = listAccountsInCallback(content, body)
     return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId, accounts, callback: toEvidence() } }
   }
 

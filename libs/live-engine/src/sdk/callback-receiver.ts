@@ -47,7 +47,7 @@ const refusals = {
     401,
     'Sign and RequestTime are required. Check that callback authentication is enabled and that you pass the query string.',
   ],
-  'sign-stale': [401, 'RequestTime is more than 60 seconds off. Check the clocks of the sender and this server.'],
+  'sign-stale': [401, 'RequestTime differs from the server time by more than 60 seconds. Check the clocks of the sender and this server.'],
   'sign-old': [
     401,
     "This signature was first used more than 60 seconds ago. Either the request was replayed or the sender's clock is ahead.",

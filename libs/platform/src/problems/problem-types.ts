@@ -56,7 +56,7 @@ export const problemTypes = {
   'cursor-not-in-ledger': define(
     409,
     'Cursor not in the ledger',
-    'The ledger was restored from a backup that is older than this cursor. Events that you read after that backup are no longer in the ledger.',
+    'The ledger was restored from a backup that is older than this cursor. Events that were recorded after the backup are no longer in the ledger, even if you have already read them.',
   ),
   'consumer-exists': define(
     409,
@@ -88,7 +88,7 @@ export const problemTypes = {
   'nothing-to-acknowledge': define(
     409,
     'No restore to acknowledge',
-    'The log extends every known checkpoint, or the loss was already acknowledged. See `GET /v1/audit/restores`.',
+    'The log is consistent with all known checkpoints, or the loss was already acknowledged. See `GET /v1/audit/restores`.',
   ),
   'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),
@@ -184,7 +184,7 @@ export const problemTypes = {
   'room-access-denied': define(
     503,
     'Room stream not accessible',
-    "The event store denies the service access to a room's stream. Other rooms are not affected. An administrator must correct the stream's ACL. The service log names the stream.",
+    "The event store does not allow the service to access a room's stream. Other rooms are not affected. An administrator must correct the stream's ACL. The service log names the stream.",
   ),
   'store-unavailable': define(
     503,

@@ -55,7 +55,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     ],
     'checkpoint-sink': [
       audit.checkpointSink !== undefined && !isSinkInDataDir,
-      `AUDIT_CHECKPOINT_SINK is ${isSinkInDataDir ? 'inside DATA_DIR' : 'not set'}, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that they cannot write to`,
+      `AUDIT_CHECKPOINT_SINK is ${isSinkInDataDir ? 'inside DATA_DIR' : 'not set'}, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that those users cannot write to`,
     ],
     'signing-key-apart': [
       !isInside(dataDir, audit.signingKeyFile),

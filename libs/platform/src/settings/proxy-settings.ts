@@ -53,6 +53,6 @@ export const applyProxySettings = async (proxy: ProxySettings | undefined): Prom
   // The gRPC library reads `https_proxy` from the environment by itself, and has no exception for loopback.
   // oxlint-disable-next-line node/no-process-env
   process.env['no_grpc_proxy'] ??= [proxy.noProxy, 'localhost', '127.0.0.0/8', '::1'].filter((hosts) => hosts !== '').join(',')
-  const { useProxyForFetch } = await import('#outbound')
-  useProxyForFetch(proxy)
+  const { setGlobalFetchProxy } = await import('#outbound')
+  setGlobalFetchProxy(proxy)
 }

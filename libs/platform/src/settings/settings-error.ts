@@ -25,7 +25,7 @@ class PortInUseError extends SettingsError {
 }
 
 /** Opens a listening socket and closes it again. Returns the error if listening fails. */
-export const tryListening = async (options: ListenOptions): Promise<NodeJS.ErrnoException | undefined> => {
+export const probeListenAddress = async (options: ListenOptions): Promise<NodeJS.ErrnoException | undefined> => {
   const probe = createServer()
   try {
     await once(probe.listen(options), 'listening')
@@ -42,7 +42,7 @@ export const tryListening = async (options: ListenOptions): Promise<NodeJS.Errno
  * @throws PortInUseError that names the variable, or the original error if listening fails for another reason.
  */
 export const assertFreePort = async (variable: string, host: string, port: number): Promise<void> => {
-  const error = port === 0 ? undefined : await tryListening({ host, port })
+  const error = port === 0 ? undefined : await probeListenAddress({ host, port })
   if (error) {
     throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
   }

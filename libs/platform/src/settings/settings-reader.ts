@@ -98,7 +98,7 @@ export const createSettingsReader = (env: Environment) => {
       return reject(fileVariable, checkFileAccess(file, constants.R_OK) ?? `${problem} (${(error as NodeJS.ErrnoException).code})`)
     }
     if (value === '') {
-      return reject(fileVariable, `${file} is empty. Write the value into it`)
+      return reject(fileVariable, `${file} is empty. It must contain the value of the setting`)
     }
     return hasPlaceholder(value) ? reject(fileVariable, `${file} ${placeholderMessage}`) : value
   }

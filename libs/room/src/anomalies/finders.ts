@@ -1,6 +1,6 @@
 import { getInitialLifecycle } from '../emptied-lives.js'
 import type { RecordedFact } from '../events.js'
-import { acceptedButNotDoneCause } from '../operations.js'
+import { notAppliedRejectionCause } from '../operations.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../owner-trail.js'
 import { maxTimestamp, type RoomTimelineEntry } from '../timeline.js'
 import { findReconciledOwnerChanges, wasOwnerChangeRequested } from '../unreported-changes.js'
@@ -108,7 +108,7 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
  */
 const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {
-    if (cause !== acceptedButNotDoneCause) {
+    if (cause !== notAppliedRejectionCause) {
       return []
     }
     const finalEvent =

@@ -13,7 +13,7 @@ export interface AccountOnAir {
   readonly seconds: number
 }
 
-export interface BroadcastOnAir {
+export interface BroadcastOnAirSummary {
   /** How long each account is known to have been on air, longest first. It is `null` if no seat events were recorded for this broadcast. */
   readonly onAir: readonly AccountOnAir[] | null
   /**
@@ -39,7 +39,7 @@ export const getKnownOnAirInterval = (
  * Adds up the on-air time of a broadcast, per account and overall.
  * @param now The current time in Unix milliseconds. Ongoing periods are measured up to this time.
  */
-export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: number): BroadcastOnAir => {
+export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: number): BroadcastOnAirSummary => {
   if (!periods) {
     return { onAir: null, onAirSeconds: null }
   }

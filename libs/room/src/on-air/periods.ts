@@ -18,7 +18,7 @@ export interface OnAirPeriod {
 }
 
 /** The start and end of a broadcast. Each is either an exact time or a range of possible times. */
-export interface LifeTimes {
+export interface RoomLifeBounds {
   readonly startedAt: string | null
   readonly startedWithin?: TimeBounds
   readonly endedAt: string | null
@@ -35,7 +35,7 @@ interface ChangeTime {
 }
 
 /** Returns the time range `[from, to)` of the events that belong to a broadcast. An undefined side means that the range is unbounded. */
-export const getLifeWindow = (life: LifeTimes): { readonly from: string | undefined; readonly to: string | undefined } => ({
+export const getTimeRangeOfLife = (life: RoomLifeBounds): { readonly from: string | undefined; readonly to: string | undefined } => ({
   from: life.startedWithin ? findEarliestTime(life.startedWithin) : (life.startedAt ?? undefined),
   to: life.endedAt ?? life.endedWithin?.by,
 })
@@ -52,7 +52,7 @@ const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
  * Returns the on-air periods of a broadcast, ordered by start time. Returns `null` if no seat events were recorded during the broadcast.
  * @param events The room's on-air events, in any order. Duplicates and events from other broadcasts are ignored.
  */
-export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null => {
+export const buildOnAirPeriods = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null => {
   const eventsOfLife = selectEventsOfLife(life, events)
   if (!eventsOfLife.some(({ type }) => type === 'SeatsChanged')) {
     return null
@@ -65,7 +65,7 @@ export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]
 /**
  * Returns the seats that are occupied after a broadcast's latest event, ordered by index. An account keeps its seat while it is offline.
  */
-export const getOccupiedSeats = (life: LifeTimes, events: readonly OnAirEvent[]): readonly Seat[] =>
+export const getOccupiedSeats = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly Seat[] =>
   replay(life, selectEventsOfLife(life, events)).listOccupiedSeats()
 
 /** Returns the start of an on-air period, or the latest possible start if the exact time is unknown. */
@@ -74,12 +74,12 @@ export const getLatestOnAirStart = ({ since, sinceWithin }: OnAirPeriod): string
 const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
   Date.parse(getLatestOnAirStart(a)) - Date.parse(getLatestOnAirStart(b)) || a.seat - b.seat
 
-const selectEventsOfLife = (life: LifeTimes, events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
-  const { from = '', to } = getLifeWindow(life)
+const selectEventsOfLife = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
+  const { from = '', to } = getTimeRangeOfLife(life)
   return sortOnAirEvents(events.filter(({ metadata: { occurredAt } }) => occurredAt >= from && (to === undefined || occurredAt < to)))
 }
 
-const replay = (life: LifeTimes, events: readonly OnAirEvent[]): SeatTracker => {
+const replay = (life: RoomLifeBounds, events: readonly OnAirEvent[]): SeatTracker => {
   const tracker = new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null)
   for (const event of events) {
     tracker.apply(event)

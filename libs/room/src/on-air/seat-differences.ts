@@ -1,7 +1,7 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
 import { maxTimestamp } from '../timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
-import { getOccupiedSeats, type LifeTimes } from './periods.js'
+import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
 
 export interface SeatObservation {
   /** The room's complete seat list. Any seat that is missing from the list is free or no longer exists. */
@@ -24,7 +24,7 @@ export interface SeatDifferences {
  * occurred or was recorded after the request began, because the response may then be out of date.
  */
 export const findSeatDifferences = (
-  life: LifeTimes,
+  life: RoomLifeBounds,
   events: readonly OnAirEvent[],
   { seats: observedSeats, observedAt, previousCheckAt = '' }: SeatObservation,
 ): SeatDifferences | 'stale' => {

@@ -12,7 +12,7 @@ import { buildRoomTimeline, withPlausibleTime } from '../timeline.js'
 import {
   beganBeforeSegment,
   buildSegmentTimeline,
-  toOwnerTrailTimelineEntry,
+  toTimelineEntryForOwnerTrail,
   type SegmentSnapshot,
   type TimelineSegment,
 } from './segment.js'
@@ -89,7 +89,8 @@ export const readSegmentHistory = (
 }
 
 /**
- * Builds the ownership periods that begin in a segment, ignoring later segments. Pass the result to `completeOwnerships`.
+ * Builds the ownership periods that begin in a segment, ignoring later segments. Pass the result to
+ * `updateOwnershipsFromLaterSegments`.
  * @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
  */
 export const buildOwnershipPeriods = (
@@ -98,14 +99,14 @@ export const buildOwnershipPeriods = (
   at: string | undefined,
 ): readonly OwnerTrailItem[] => {
   const placed = buildRoomTimeline(entries.map(withPlausibleTime), (entry) => entry, snapshot.lifecycle)
-  const lives = groupByRoomLife([...snapshot.earlierFacts.map(toOwnerTrailTimelineEntry), ...placed])
+  const lives = groupByRoomLife([...snapshot.earlierFacts.map(toTimelineEntryForOwnerTrail), ...placed])
   return buildTrailItems(lives, at).filter((item) => !beganBeforeSegment(snapshot, item))
 }
 
 /**
  * Updates a segment's ownership periods with information from later segments: when the last period ended, and which changes arrived late.
  */
-export const completeOwnerships = (
+export const updateOwnershipsFromLaterSegments = (
   segments: Segments,
   index: number,
   ownerships: readonly OwnerTrailItem[],

@@ -3,7 +3,7 @@
  * store the facts themselves. It stores their revisions, a snapshot of the room at its start, and any information that affects earlier
  * segments. See docs/adr/025-timeline-segments.md.
  */
-import { findUncertainPeriods, getOwnerSpans, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
+import { findUncertainPeriods, getOwnerPeriodsInLife, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
 import {
@@ -101,7 +101,7 @@ export const createFirstSnapshot = (lifecycle: LifecycleState): SegmentSnapshot 
 export const buildSegmentTimeline = ({ lifecycle }: SegmentSnapshot, facts: readonly RecordedFact[]): readonly TimelineFact[] =>
   buildRoomTimeline(facts, summarizeFact, lifecycle)
 
-export const toOwnerTrailTimelineEntry = (placed: TimelineFact) => ({ ...placed, fact: toOwnerTrailEntry(placed.fact) })
+export const toTimelineEntryForOwnerTrail = (placed: TimelineFact) => ({ ...placed, fact: toOwnerTrailEntry(placed.fact) })
 
 /** True if the ownership period began with one of the snapshot's facts, and therefore belongs to an earlier segment. */
 export const beganBeforeSegment = ({ earlierFacts }: SegmentSnapshot, { revision }: OwnerTrailItem): boolean =>
@@ -113,7 +113,7 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
   const events = [...placed.map(({ fact }) => fact), ...calls]
   const recordingTimes = events.map(({ metadata }) => metadata.recordedAt).toSorted()
   const timeline = [...earlierFacts, ...placed]
-  const trail = buildTrailItems(groupByRoomLife(timeline.map(toOwnerTrailTimelineEntry)))
+  const trail = buildTrailItems(groupByRoomLife(timeline.map(toTimelineEntryForOwnerTrail)))
   const ownerships = trail.filter((item) => !beganBeforeSegment(snapshot, item))
   const { until = null, untilWithin } = trail.findLast((item) => beganBeforeSegment(snapshot, item)) ?? {}
   const continuedLife = placed.filter((entry) => entry.life === life?.life)
@@ -209,7 +209,7 @@ const selectEarlierFacts = (lifeFacts: readonly TimelineFact[]): readonly Timeli
   const selected = new Set([
     life.placed[0],
     life.placed.at(-1),
-    getOwnerSpans(life).at(-1)?.reportedBy,
+    getOwnerPeriodsInLife(life).at(-1)?.reportedBy,
     life.placed.findLast(({ summary }) => summary.to !== undefined),
     ...lastReportByAttribute.values(),
   ])

@@ -54,7 +54,7 @@ export async function* readLogWithoutPlaceholders(
   } while (limit > 0)
 }
 
-export async function* followWithoutPlaceholders(batches: AsyncIterable<LogBatch>): AsyncGenerator<LogBatch> {
+export async function* skipPlaceholdersInBatches(batches: AsyncIterable<LogBatch>): AsyncGenerator<LogBatch> {
   for await (const batch of batches) {
     yield batch.events.every(isRealEvent) ? batch : { ...batch, events: batch.events.filter(isRealEvent) }
   }

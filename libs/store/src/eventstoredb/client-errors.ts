@@ -85,7 +85,9 @@ export const translateClientError = (error: unknown, stream?: string): unknown =
       if (stream === undefined || (error as { code?: unknown }).code === unauthenticatedCode) {
         return createUnavailableError(problem)
       }
-      return new StreamAccessDeniedError(stream, `EventStoreDB store: ${problem}. The denied stream is ${stream}`, { cause: error })
+      return new StreamAccessDeniedError(stream, `EventStoreDB store: ${problem}. Access was denied for the stream ${stream}`, {
+        cause: error,
+      })
     }
     case 'deleted':
       return new StreamDeleted((error as StreamDeletedError).streamName, { cause: error })

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
-import { omitIpServerNamesInGrpc } from './server-name.js'
+import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { withUtf8CertificateFiles } from './certificate-files.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
@@ -91,7 +91,7 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     throw createInvalidError('throwOnAppendFailure=false is not supported')
   }
   if (!/[?&]tls=false/i.test(connectionString)) {
-    omitIpServerNamesInGrpc()
+    disableGrpcSniForIpAddresses()
   }
   try {
     return withUtf8CertificateFiles(connectionString, (converted) =>
@@ -107,5 +107,5 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
 }
 
 /** Returns true if the connection string has credentials but disables TLS. The client then silently omits the credentials. */
-export const hasUnsentCredentials = (connectionString: string): boolean =>
+export const hasCredentialsWithoutTls = (connectionString: string): boolean =>
   /^[^:]+:\/\/[^/?]*@/.test(connectionString) && /[?&]tls=false/i.test(connectionString)

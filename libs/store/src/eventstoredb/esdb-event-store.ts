@@ -1,5 +1,5 @@
 import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
-import { createRevisionGapAppender, followWithoutPlaceholders, readLogWithoutPlaceholders } from './append-after-gap.js'
+import { createRevisionGapAppender, skipPlaceholdersInBatches, readLogWithoutPlaceholders } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import { createStreamInspector } from './inspect-stream.js'
@@ -78,7 +78,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
       yield* readLogWithoutPlaceholders((range) => reader.log(range, endPosition), options)
     },
     follow: (options = {}) =>
-      followWithoutPlaceholders(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),
+      skipPlaceholdersInBatches(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),
     wakeFollowers: wake,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),

@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import { StoreUnavailableError, type EventStore } from '#store'
 import type { ProjectionDefinition, Projections } from '#store/projections'
 import { diagnoseCertificates } from './certificate.js'
-import { hasUnsentCredentials, openEsdbConnection } from './connection.js'
+import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
 import { isServerStarting } from './client-errors.js'
@@ -45,7 +45,7 @@ const retryAtStartupForMs = 6_000
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   const { connectionString, logger, retryForMs = 10_000, onWaiting } = options
   const connection = openEsdbConnection(connectionString, logger)
-  if (hasUnsentCredentials(connectionString)) {
+  if (hasCredentialsWithoutTls(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
   }
 

@@ -20,7 +20,7 @@ let isPatched = false
  * Stops gRPC from using an IP address as the TLS server name. Neither gRPC nor the EventStoreDB client has an option for this, and the
  * nodes of a cluster often advertise IP addresses. Node still verifies the certificate, against the `host` option.
  */
-export const omitIpServerNamesInGrpc = (): void => {
+export const disableGrpcSniForIpAddresses = (): void => {
   if (isPatched) {
     return
   }

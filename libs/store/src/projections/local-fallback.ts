@@ -110,4 +110,4 @@ const getSourceKey = (entry: Json): string => {
 const isOutputOf = (projection: string, stream: string): boolean => stream.toLowerCase().startsWith(`${projection.replaceAll('-', '')}-`)
 
 const describeDamage = (projection: string, streams: readonly string[]): string =>
-  `Entries are missing from ${streams.join(', ')}. The API is not affected. To restore them, remove any limit or ACL, and run room-ledger projections rebuild ${projection}`
+  `Entries are missing from ${streams.join(', ')}. The API is not affected. To restore the entries, remove any limit or ACL from those streams, and run room-ledger projections rebuild ${projection}`

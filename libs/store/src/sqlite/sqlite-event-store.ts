@@ -198,7 +198,7 @@ export const createSqliteEventStore = (
         warnedAt = performance.now()
         logger?.warn(
           { file: path },
-          `Erased data is still on disk, because another program has a transaction open on ${path}. End that transaction, or stop the program. Until then, an erasure stays "running".`,
+          `Erased data is still on disk, because another program has a transaction open on ${path}. End that transaction, or stop the program. Until then, the status of the erasure remains "running".`,
         )
       }
       await pauseFor(replaceRetryDelay.maxMs, closing.signal)

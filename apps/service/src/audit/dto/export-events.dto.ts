@@ -24,7 +24,7 @@ export class ExportEventsDto {
   format?: 'ndjson' | 'csv'
 
   @OptionalRoomId(
-    'Export only events for this room. Its on-air events are included only if `types` names them. Returns 404 if the room is not in the ledger.',
+    'Export only events for this room. On-air events are included only if they are listed in `types`. Returns 404 if the room is not in the ledger.',
   )
   roomId?: string
 
@@ -33,7 +33,7 @@ export class ExportEventsDto {
 
   @OptionalString(
     1024,
-    'Export only the events that an erasure of this account would change, with the default for `mentions`. Use it to answer a data access request.',
+    'Export only the events that an erasure of this account would change, assuming the default `mentions` option. Use this filter to respond to a data access request.',
   )
   subject?: string
 
@@ -59,7 +59,7 @@ export class ExportEventsDto {
   @QueryInteger(
     0,
     Number.MAX_SAFE_INTEGER,
-    'The size of a checkpoint that you already hold. A filtered export then includes a proof that the log grew from it. NDJSON only.',
+    'The size of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only.',
   )
   consistentWith?: number
 

@@ -6,8 +6,10 @@ import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 const maxLateMs = 366 * 24 * 3600 * 1000
 
-export class RoutineFilterDto {
-  @QueryBoolean('Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both.')
+export class RoutineAnomalyFilterDto {
+  @QueryBoolean(
+    'Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both.',
+  )
   routine?: boolean
 }
 
@@ -28,4 +30,4 @@ class AnomalyFilterDto {
   lateMs?: number
 }
 
-export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto, RoutineFilterDto) {}
+export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto, RoutineAnomalyFilterDto) {}

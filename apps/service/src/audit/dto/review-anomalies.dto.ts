@@ -1,11 +1,11 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { type AnomalyKind, anomalyKinds } from '#room'
 import { OptionalEnumArray, RequiredIdArray } from '../../common/dto/body-fields.js'
-import { ReviewNote } from './review-anomaly.dto.js'
+import { ReviewNoteField } from './review-anomaly.dto.js'
 
 @ApiSchema({ name: 'ReviewsBody' })
 export class ReviewAnomaliesDto {
-  @ReviewNote()
+  @ReviewNoteField()
   note!: string
 
   @RequiredIdArray('The anomalies to review. To identify an anomaly, use the last ID in its `eventIds` array.')

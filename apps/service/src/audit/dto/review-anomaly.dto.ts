@@ -3,11 +3,11 @@ import { type AnomalyKind, anomalyKinds } from '#room'
 import { RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 
-export const ReviewNote = (): PropertyDecorator => RequiredString(500, 'What the reviewer found. At most 500 characters.')
+export const ReviewNoteField = (): PropertyDecorator => RequiredString(500, 'What the reviewer found. At most 500 characters.')
 
 @ApiSchema({ name: 'ReviewBody' })
 export class ReviewAnomalyDto {
-  @ReviewNote()
+  @ReviewNoteField()
   note!: string
 
   @OptionalEnum(anomalyKinds, 'The kind of anomaly to review, if the event has more than one. Default: all of them.')

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { mapInSlices } from '#async'
+import { mapWithoutBlocking } from '#async'
 import { type AuditLog, readRestores } from '#audit'
 import {
   getTimelineKnownAt,
@@ -65,9 +65,9 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       ...asOf,
       ...trail,
       room,
-      owners: await mapInSlices(trail.items, (item) => this.withLogIndex(item)),
+      owners: await mapWithoutBlocking(trail.items, (item) => this.withLogIndex(item)),
       sentence: describeOwner(ownership, { roomId, ...asOf }, createTimeFormatter(zone)),
-      ends: await mapInSlices(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
+      ends: await mapWithoutBlocking(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
       lastRecordedAt,
       zone,
       checkpoint: isRefusal(checkpoint) ? undefined : checkpoint.note,
@@ -100,7 +100,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter)
     room,
     trail,
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
-    ends: await mapInSlices(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
+    ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
     generatedAt,
   }

@@ -1,5 +1,5 @@
 import { createHash, hash } from 'node:crypto'
-import { mapInSlices } from '#async'
+import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
 import type { PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
@@ -37,7 +37,7 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
   const digest = createHash('sha256')
   const addList = async (prefix: string, items: readonly object[]): Promise<void> => {
     digest.update(`${prefix}[`)
-    await mapInSlices(items, (item, index) => digest.update(`${index === 0 ? '' : ','}${toCanonicalJson(item)}`))
+    await mapWithoutBlocking(items, (item, index) => digest.update(`${index === 0 ? '' : ','}${toCanonicalJson(item)}`))
     digest.update(']')
   }
   await addList('{"ends":', ends)
@@ -54,7 +54,7 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
 const glossary = {
   callback: 'The vendor, which hosts the room, reported the change.',
   check: 'The ledger found the change by checking the room with the vendor.',
-  late: 'Recorded more than a minute after it happened, or after a newer change was recorded.',
+  late: 'The change was recorded more than a minute after it happened, or later than a newer change.',
   gap: 'At least one owner change before this one was never reported. The number of missing changes is unknown.',
   inferred: 'No event shows this account becoming the owner, but a later event names it as the previous owner.',
   'time of receipt': 'The vendor sent no usable timestamp. The change happened at or before the time shown.',
@@ -141,12 +141,12 @@ ${checkpoint !== undefined && renderCheckpoint(roomId, checkpoint)}
 
 /** Renders one table body for each life of the room (the period from its creation to its destruction). */
 const renderTableBodies = async (rows: readonly (OwnerRow | RoomDestroyedRow)[], formatTimes: TimeFormatter): Promise<readonly Html[]> => {
-  const renderedRows = await mapInSlices(rows, (row) => ({
+  const renderedRows = await mapWithoutBlocking(rows, (row) => ({
     life: row.life,
     markup: 'end' in row ? renderRoomDestroyedRow(row, formatTimes) : renderOwnerRow(row, formatTimes),
   }))
   const lives = [...Map.groupBy(renderedRows, ({ life }) => life)].toSorted(([a], [b]) => a - b)
-  return mapInSlices(
+  return mapWithoutBlocking(
     lives,
     ([life, lifeRows]) => html`<tbody>
 ${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}

@@ -19,7 +19,7 @@ export class BroadcastFilterDto {
   @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'Only broadcasts whose `secondsAtLeast` is at least this value.')
   minSeconds?: number
 
-  @QueryTimeZone('The time zone in which days begin')
+  @QueryTimeZone('The time zone that determines when each day begins')
   zone?: string
 }
 

@@ -8,7 +8,7 @@ import { BroadcastFilterDto, BroadcastFormatDto } from './broadcast-selection.dt
 export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, BroadcastFormatDto) {
   @OptionalEnum(
     ['owner', 'day', 'room', 'owner-day'],
-    'How to group the totals. `owner-day` returns one item per account and day, as a pay statement needs. Default: owner.',
+    'How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner.',
   )
   by?: TotalsGrouping
 

@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CallbackImporter, ImportResult } from '#ledger'
 import { invalidFieldProblem } from '#platform'
-import { CALLBACK_IMPORT } from '../tokens.js'
+import { CALLBACK_IMPORTER } from '../tokens.js'
 
 export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
   constructor(
@@ -16,7 +16,7 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
 /** Imports historical callbacks, and returns one result per input line. */
 @CommandHandler(ImportCallbacksCommand)
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
-  constructor(@Inject(CALLBACK_IMPORT) private readonly importLines: CallbackImporter) {}
+  constructor(@Inject(CALLBACK_IMPORTER) private readonly importLines: CallbackImporter) {}
 
   async execute({ lines, lineNumbers }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
     if (lineNumbers && lineNumbers.length !== lines.length) {

@@ -10,7 +10,7 @@ export class ImportCallbacksDto {
   /** Each line is sent as a string, so that intermediate JSON parsers cannot round long numeric account IDs. */
   @ApiProperty({
     type: [String],
-    description: 'Lines in the format that `room-ledger import` reads, each as a string.',
+    description: 'The lines to import, as strings. They have the same format as the input of `room-ledger import`.',
     maxItems: maxLines,
   })
   @IsArray()
@@ -25,7 +25,7 @@ export class ImportCallbacksDto {
     maxItems: maxLines,
     example: [1],
     description:
-      'The line number of each line in the source file. Send this when you split a file across several requests, because identical permission callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.',
+      'The line number of each line in the source file. Send this when you split a file across several requests. Identical approval callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.',
   })
   @Optional()
   @IsArray()

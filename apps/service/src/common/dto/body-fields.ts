@@ -35,7 +35,7 @@ export const OptionalIdentifier = (maxBytes: number, description: string): Prope
   OptionalField(identifierSchema(maxBytes, description), ...identifierRules(maxBytes))
 
 /** A string with a maximum length in UTF-8 bytes, which is how the vendor measures length. */
-export const OptionalByteString = (maxBytes: number, description: string): PropertyDecorator =>
+export const OptionalStringWithMaxBytes = (maxBytes: number, description: string): PropertyDecorator =>
   OptionalField(byteStringSchema(maxBytes, description), IsString(), MaxBytes(maxBytes))
 
 /** A string with a maximum length in characters. Works for both body fields and query parameters. */

@@ -50,7 +50,11 @@ export const OptionalTime = (description: string): PropertyDecorator =>
  */
 export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
   OptionalField(
-    { type: String, format: 'date-time', description: `${description} Unix milliseconds, or a date in \`zone\`, are also accepted.` },
+    {
+      type: String,
+      format: 'date-time',
+      description: `${description} Also accepts Unix milliseconds, or a date, which is interpreted in the time zone \`zone\`.`,
+    },
     IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
     Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) => {
       // An invalid zone is not reported here, because the `zone` parameter has its own validation rule.

@@ -4,7 +4,10 @@ import { OptionalPastTime, OptionalString, QueryInteger } from './query-fields.j
 export const defaultPageSize = 50
 
 export class MinPositionDto {
-  @OptionalString(400, 'A `position` from an earlier response. The request waits up to 5 s until the result includes that write.')
+  @OptionalString(
+    400,
+    'A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position.',
+  )
   minPosition?: string
 }
 

@@ -1,4 +1,4 @@
-import { maxStreamsDeferredPerSkip, type SkipFailureReason } from '#feed/deliveries'
+import { maxPendingStreamsWhenSkipping, type SkipFailureReason } from '#feed/deliveries'
 import { maxConsumers, maxConsumersPerOwner, type LocateCursorResult } from '#feed'
 import { isRefusal, type DriftScanState, type Refusal } from '#ledger'
 import { Problem, type ProblemOptions, type ProblemType } from '#platform'
@@ -66,7 +66,7 @@ const cursorProblems: Readonly<
 
 const skipProblems: Readonly<Record<SkipFailureReason, string>> = {
   lost: 'cannot be skipped, because the current delivery position is not in this ledger. Move the position first',
-  'too-far': `is too far ahead: more than ${maxStreamsDeferredPerSkip} other rooms have undelivered events before it`,
+  'too-far': `is too far ahead: more than ${maxPendingStreamsWhenSkipping} other rooms have undelivered events before it`,
 }
 
 /** The maximum number of room IDs to list in an error message. */
@@ -126,7 +126,7 @@ const problems: {
   }),
   'admin-account': () => ({
     type: 'account-in-use',
-    detail: 'The account is LIVE_ADMIN_ACCOUNT, which is the operator of every command. It cannot be erased.',
+    detail: 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.',
     errors: { account: ['is LIVE_ADMIN_ACCOUNT'] },
   }),
   'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
@@ -135,7 +135,7 @@ const problems: {
     type: 'drift-not-held',
     detail:
       state === 'held'
-        ? 'The specified hold is out of date, because the set of missing rooms has changed. See GET /v1/drift.'
+        ? 'The request refers to an earlier hold of the drift scan. Since then, the set of missing rooms has changed. See GET /v1/drift.'
         : `The state of the drift scan is ${state}, so there is nothing to ${decision}.`,
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
@@ -180,7 +180,7 @@ const problems: {
   },
   'nothing-to-acknowledge': () => ({
     type: 'nothing-to-acknowledge',
-    detail: 'The log extends every known checkpoint, so there is no loss to acknowledge.',
+    detail: 'The log is consistent with all known checkpoints, so there is no data loss to acknowledge.',
   }),
   'tree-behind': () => ({
     type: 'not-caught-up',

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { createFairScheduler, type AuthenticatedRequest } from '#platform'
 import { ConcurrentStreamLimiter } from './credential-quota.js'
-import { respondToHead, streamResponse } from './stream-response.js'
+import { respondToHeadRequest, streamResponse } from './stream-response.js'
 
 export interface DownloadSenderOptions {
   /** Aborts the downloads in flight. */
@@ -62,7 +62,7 @@ export class DownloadSender {
       releaseSlot = isHead ? undefined : this.quota.acquire(request.requester)
       await request.recordResponse?.(200)
       if (isHead) {
-        return respondToHead(reply, headers)
+        return respondToHeadRequest(reply, headers)
       }
       const chunks = (): AsyncGenerator<string> => this.joinIntoChunks(lines, request.requester?.id ?? '')
       const outcome = await streamResponse(reply, { headers, chunks, stallTimeoutMs, signal: shutdownSignal })

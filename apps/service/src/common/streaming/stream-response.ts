@@ -74,7 +74,7 @@ export const streamResponse = async (reply: FastifyReply, response: StreamedResp
 }
 
 /** Responds to HEAD on a streaming route. It bypasses Fastify, which would send `Content-Length: 0` although the length is unknown. */
-export const respondToHead = (reply: FastifyReply, headers: Readonly<Record<string, string>>): void => {
+export const respondToHeadRequest = (reply: FastifyReply, headers: Readonly<Record<string, string>>): void => {
   const { raw } = reply.hijack()
   writeHead(reply, headers)
   raw.end()

@@ -14,7 +14,7 @@ export class EraseAccountDto {
 
   @OptionalEnum(
     mentionPolicies,
-    'What to do where the account occurs as a word in a room ID or in text, which may be a coincidence. The default is `replace` if the account has at least 8 bytes in UTF-8, and `keep` otherwise.',
+    'Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.',
   )
   mentions?: MentionPolicy
 }

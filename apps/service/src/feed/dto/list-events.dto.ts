@@ -7,7 +7,7 @@ export class ListEventsDto extends IntersectionType(EventFilterDto, PollDto) {
   @QueryInteger(
     1,
     100,
-    'Return the newest matching events instead, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search stops going back after 50,000 events.',
+    'Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events.',
   )
   last?: number
 }

@@ -75,7 +75,7 @@ const withFailureLogging = (exporter: SpanExporter, logger: Logger): SpanExporte
           logger.warn({ code }, `Could not send traces to OTEL_EXPORTER_OTLP_ENDPOINT (${code ?? 'no response'}). Dropping them`)
         }
         if (!failed && isFailing) {
-          logger.info('Sending traces to OTEL_EXPORTER_OTLP_ENDPOINT again')
+          logger.info('Resumed sending traces to OTEL_EXPORTER_OTLP_ENDPOINT')
         }
         isFailing = failed
         done(result)

@@ -21,7 +21,7 @@ class NewRoomDto {
   maxSeatCount?: number
 
   @OptionalBoolean(
-    "Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools, which makes the room eligible for the vendor's automatic recording. The vendor bills for recording.",
+    "Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools. Enabling it makes the room eligible for automatic recording, which the vendor bills for.",
   )
   isUnlimitedRoomEnabled?: boolean
 

@@ -1,12 +1,12 @@
 import { ApiPropertyOptional } from '@nestjs/swagger'
 import { ArrayMaxSize, IsArray, IsInt, Max, Min } from 'class-validator'
 import { Optional } from '#platform'
-import { int32Range, OptionalBoolean, OptionalByteString, OptionalInteger } from '../../common/dto/body-fields.js'
+import { int32Range, OptionalBoolean, OptionalStringWithMaxBytes, OptionalInteger } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 
 /** The room attributes that clients can set. They are validated against the vendor's limits. */
 export class RoomInfoDto {
-  @OptionalByteString(100, 'The name of the room')
+  @OptionalStringWithMaxBytes(100, 'The name of the room')
   roomName?: string
 
   @OptionalInteger('The maximum number of members.', { ...int32Range, minimum: 1 })
@@ -15,7 +15,7 @@ export class RoomInfoDto {
   @OptionalBoolean('Mutes chat for everyone except the owner and the admins.')
   isMessageDisabled?: boolean
 
-  @OptionalByteString(200, 'The URL of the cover image')
+  @OptionalStringWithMaxBytes(200, 'The URL of the cover image')
   coverUrl?: string
 
   @ApiPropertyOptional({ type: 'array', items: { type: 'integer', ...int32Range }, maxItems: 3, description: 'Up to 3 integer tags.' })
@@ -36,6 +36,6 @@ export class RoomInfoDto {
   @OptionalEnum(['FreeToTake', 'ApplyToTake'], 'Whether members can take a seat freely or must apply for it.')
   takeSeatMode?: 'FreeToTake' | 'ApplyToTake'
 
-  @OptionalByteString(100, 'An announcement for the audience')
+  @OptionalStringWithMaxBytes(100, 'An announcement for the audience')
   notice?: string
 }

@@ -81,12 +81,12 @@ export const englishMessages = {
   'erased-before': '{count} events were erased before {date}.',
   continues: 'The export is consistent with the older checkpoint, which covers {older} events.',
   restored: '{restore}.',
-  'restored-without': '{restore}. The ledger no longer extends its signed checkpoint of {size} events.',
-  'lost-permanently': 'Warning: {range} are permanently missing. Restore {number} records the loss.',
-  'more-lost-permanently': 'Warning: {count} more ranges of events are permanently missing. Restore {number} records the loss.',
-  'room-with-gaps': 'Warning: the export lacks revisions of this room, because the store removed them.',
+  'restored-without': '{restore}. The ledger is no longer consistent with its signed checkpoint of {size} events.',
+  'lost-permanently': 'Warning: {range} are permanently missing. The loss is documented in restore {number}.',
+  'more-lost-permanently': 'Warning: {count} more ranges of events are permanently missing. The loss is documented in restore {number}.',
+  'room-with-gaps': 'Warning: some revisions of this room are missing from the export, because the store removed them.',
   'loss-elsewhere':
-    'Warning: the ledger has lost events of other streams and has stopped signing. This export ends at the last checkpoint before that.',
+    'Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.',
 
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',

@@ -25,7 +25,7 @@ const describeRestore = ({ number, requestedBy, recordedAt, reason = '(erased)' 
  * Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
  * could have affected a checkpoint of that size.
  */
-export const attributeMismatchToBackupRestore = (
+export const explainMismatchWithRestore = (
   problem: VerifierMessage,
   olderSize: number,
   restores: readonly RestoreRecord[],

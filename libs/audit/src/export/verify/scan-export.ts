@@ -12,7 +12,7 @@ import {
 } from '#audit/verify'
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
-import { supportedExportVersions, createLeafHashPrefixList, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
+import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -31,7 +31,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   const hasher = createSha256Hasher()
   const proofs = createProofTracker()
   const erasures = createErasureTracker()
-  const hints = createLeafHashPrefixList()
+  const hints = createLeafHashPrefixCollector()
   const tree = createIncrementalTree()
   let olderRoot = olderSize === 0 ? tree.root() : undefined
   let head: ExportHeader | undefined

@@ -5,7 +5,7 @@ import type { ExportHeader } from '../format.js'
 import { checkExportFooter } from './check-footer.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
-import { attributeMismatchToBackupRestore, addRestoreAsPossibleCause, buildRestoreNotes, describeRange } from './restores.js'
+import { explainMismatchWithRestore, addRestoreAsPossibleCause, buildRestoreNotes, describeRange } from './restores.js'
 import { getRoomStream, scanExport, type ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 import type { VerifierMessage } from './messages.js'
@@ -66,17 +66,14 @@ const checkContinuation = (findings: FindingCollector, scan: ScannedExport, curr
   }
   if (current.size < size) {
     const problem = { code: 'events-lost', values: { older: size, size: current.size } } as const
-    return findings.add('inconsistent', attributeMismatchToBackupRestore(problem, size, scan.restores))
+    return findings.add('inconsistent', explainMismatchWithRestore(problem, size, scan.restores))
   }
   const isConsistent = extendsCheckpoint(scan, current, older)
   if (isConsistent === undefined) {
     const problem = { code: 'not-compared', values: { older: size } } as const
     findings.add('not-compared', addRestoreAsPossibleCause(problem, older, scan.restores))
   } else if (!isConsistent) {
-    findings.add(
-      'inconsistent',
-      attributeMismatchToBackupRestore({ code: 'events-rewritten', values: { older: size } }, size, scan.restores),
-    )
+    findings.add('inconsistent', explainMismatchWithRestore({ code: 'events-rewritten', values: { older: size } }, size, scan.restores))
   }
 }
 

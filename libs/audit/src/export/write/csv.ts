@@ -70,7 +70,7 @@ export async function* writeCsv(source: ExportSource, request: EventSelection, b
 }
 
 const describeRestore = ({ number, checkpoint, missingEvents }: RestoreRecord): string => {
-  const lostCheckpoint = checkpoint ? ` The log no longer extends its signed checkpoint of ${checkpoint.size} events.` : ''
+  const lostCheckpoint = checkpoint ? ` The log is no longer consistent with its signed checkpoint of ${checkpoint.size} events.` : ''
   const lostEvents = missingEvents.length > 0 ? ` Events are permanently missing: ${describeMissingRanges(missingEvents)}.` : ''
   return `Restore ${number} was acknowledged.${lostCheckpoint}${lostEvents}`
 }

@@ -3,7 +3,7 @@ import { createSha256Hasher, toBase64 } from '#audit/crypto'
 import { toCanonicalJson, signNote, type MissingEventRange } from '#audit'
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, type ExportFilter } from '../filter.js'
-import { formatExportRow, formatSealBody, createLeafHashPrefixList, type ExportFooter, type ExportHeader } from '../format.js'
+import { formatExportRow, formatSealBody, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader } from '../format.js'
 import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** Thrown if the client asks to resume after an event that is not in the export. */
@@ -22,7 +22,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   const { filter, checkpoint, signer, notes = [], after, consistentWith, missingEvents } = request
   const { size, origin } = checkpoint
   const hasher = createSha256Hasher()
-  const hints = createLeafHashPrefixList()
+  const hints = createLeafHashPrefixCollector()
   const hashAndTerminate = (line: string): string => {
     hasher.update(line).update('\n')
     return `${line}\n`

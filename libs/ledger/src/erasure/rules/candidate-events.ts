@@ -4,8 +4,8 @@ import { accessEventType } from '../../streams.js'
 import { isAccountValue, isRoomIdValue, isTextValue } from './callback-body.js'
 import { listEventFields } from './event-fields.js'
 import { createWordFinder } from './find-word.js'
-import { listForeignStrings } from './foreign-event.js'
-import { renameInCursor } from './room-references.js'
+import { listStringsInForeignEvent } from './foreign-event.js'
+import { renameRoomsInCursor } from './room-references.js'
 import { readCallbackValues } from './stored-callback.js'
 
 /** Matches an escape that could hide a printable ASCII character from a plain text search, such as `%61` or `\u0061` for `a`. */
@@ -20,7 +20,8 @@ const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
 export const createErasureCandidateFilter = (account: string): ((event: RecordedEvent) => boolean) => {
   const findAccount = createWordFinder(account)
   const containsAccount = (text: string): boolean => findAccount(text).length > 0
-  const cursorContainsAccount = (value: string): boolean => renameInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
+  const cursorContainsAccount = (value: string): boolean =>
+    renameRoomsInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
   /** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
   const needsNoEscaping = /^[\w.~-]+$/.test(account)
 
@@ -38,7 +39,7 @@ export const createErasureCandidateFilter = (account: string): ((event: Recorded
 
   return (event) => {
     if (event.foreign !== undefined) {
-      return [getRoomIdOfStream(event.stream) ?? '', ...listForeignStrings(event)].some(containsAccount)
+      return [getRoomIdOfStream(event.stream) ?? '', ...listStringsInForeignEvent(event)].some(containsAccount)
     }
     if (isClearlyUnrelated(event)) {
       return false

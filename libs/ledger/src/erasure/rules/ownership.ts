@@ -1,4 +1,4 @@
-import { mapInSlices } from '#async'
+import { mapWithoutBlocking } from '#async'
 import { buildRoomTimeline, isFact, summarizeFact, toInMemoryFact, toRoomEvent } from '#room'
 import type { RecordedEvent } from '#store'
 
@@ -13,8 +13,8 @@ export interface RoomOwnership {
  * @param events All events of the room's stream.
  */
 export const analyzeOwnership = async (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): Promise<RoomOwnership> => {
-  const roomEvents = await mapInSlices(events, toRoomEvent)
-  const timeline = buildRoomTimeline(await mapInSlices(roomEvents.filter(isFact), toInMemoryFact), summarizeFact)
+  const roomEvents = await mapWithoutBlocking(events, toRoomEvent)
+  const timeline = buildRoomTimeline(await mapWithoutBlocking(roomEvents.filter(isFact), toInMemoryFact), summarizeFact)
   const listOwners = (entries: typeof timeline): readonly string[] =>
     entries.flatMap(({ summary }) => [summary.from, summary.to]).filter((owner) => owner !== undefined)
 

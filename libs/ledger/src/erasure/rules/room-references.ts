@@ -13,7 +13,7 @@ export const renameStream = (stream: string, renameRoom: Rename): string =>
  * Renames the rooms that a stored cursor refers to. A string that is not a cursor is returned unchanged.
  * @param rename Called with each room ID. For a pagination cursor, it is called with every string in the cursor.
  */
-export const renameInCursor = (value: string, rename: Rename): string => {
+export const renameRoomsInCursor = (value: string, rename: Rename): string => {
   // The cursors of forwarded callbacks are stored unencrypted.
   if (/^[\d.]+@/.test(value)) {
     return value.replace(/(?<=@).+/s, (stream) => renameStream(stream, rename))

@@ -8,7 +8,7 @@ import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body
 const fixedRequestFields =
   /^(SdkAppid|CallbackCommand|contenttype|ClientIP|OptPlatform|RequestTime|Sign|host|content-.*|accept.*|user-agent|x-forwarded-.*|x-real-ip)$/i
 
-export const getCallback = ({ metadata }: Pick<RecordedEvent, 'metadata'>): CallbackEvidence | undefined =>
+export const getCallbackEvidence = ({ metadata }: Pick<RecordedEvent, 'metadata'>): CallbackEvidence | undefined =>
   metadata['callback'] as CallbackEvidence | undefined
 
 const getResponse = ({ data }: Pick<RecordedEvent, 'data'>): PreActionCallbackResponse | undefined =>
@@ -16,7 +16,7 @@ const getResponse = ({ data }: Pick<RecordedEvent, 'data'>): PreActionCallbackRe
 
 /** Lists the values in an event's stored callback: its body, the rest of its request, and the response to a before-hook. */
 export const readCallbackValues = (event: RecordedEvent): readonly BodyValue[] => {
-  const { body = '', request, roomId } = getCallback(event) ?? {}
+  const { body = '', request, roomId } = getCallbackEvidence(event) ?? {}
   const requestFields = request ? [...new URLSearchParams(request.query), ...Object.entries(request.headers)] : []
   const otherFields = requestFields.filter(([name]) => !fixedRequestFields.test(name))
   if (roomId !== undefined) {
@@ -39,7 +39,7 @@ interface BodyRemovalOptions {
  * guess the account.
  */
 export const removeBodies = (event: RecordedEvent, { removesAddresses, replaceInRoomId }: BodyRemovalOptions): RecordedEvent => {
-  const callback = getCallback(event)
+  const callback = getCallbackEvidence(event)
   if (!callback) {
     return event
   }

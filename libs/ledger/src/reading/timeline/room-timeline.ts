@@ -36,7 +36,7 @@ export const getTimelineAtRevision = async (timeline: RoomTimeline, lastRevision
 }
 
 /** Returns true if at least one fact in the timeline had occurred by the given time. */
-export const hasFactsAt = ({ segments }: RoomTimeline, { at }: Pick<PointInTimeFilter, 'at'>): boolean => {
+export const hasFactsAsOf = ({ segments }: RoomTimeline, { at }: Pick<PointInTimeFilter, 'at'>): boolean => {
   const { firstFactAt } = segments[0]!
   return firstFactAt !== undefined && matchesOccurredAtFilter(firstFactAt, { at })
 }

@@ -165,7 +165,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
           await syncRewrites()
           if (overlayRevision === expectedRevision) {
             throw new StoreUnavailableError(
-              `EventStoreDB store: the stream ${overlayStream} hides its newest events. Remove its truncation or expiry settings`,
+              `EventStoreDB store: the newest events of the stream ${overlayStream} cannot be read. Remove its truncation or expiry settings`,
             )
           }
         }
