@@ -1,10 +1,12 @@
 /**
- * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet. The other files
- * handle JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
+ * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet, and
+ * `time-zone.ts` converts times between zones. The other files handle JSON in ways that `JSON.parse` cannot, such as reading a long number
+ * without losing digits; start with `scan-json.ts`.
  */
 export { CsvDate, decodeCsvCell, formatCsvRow } from './csv.js'
 export { decodeText } from './decode-text.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
 export { SerializedJson } from './serialized-json.js'
+export { getStartOfDay, getUtcOffsetMs } from './time-zone.js'
 export { tryParseJson } from './try-parse-json.js'

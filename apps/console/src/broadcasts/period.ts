@@ -1,7 +1,8 @@
 import { useMemo, useState } from 'react'
 import type { SearchParams } from '../components/filters.js'
 import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
-import { toLocale, usePreferences, useUiStrings, type TimeZoneChoice } from '../preferences/preferences.js'
+import { toLocale, usePreferences, useUiStrings } from '../preferences/preferences.js'
+import type { TimeZoneChoice } from '../preferences/time-zone.js'
 
 /** A range of days and its start and end times. */
 export interface Period {

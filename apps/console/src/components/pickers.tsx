@@ -137,7 +137,7 @@ export const TimeField = ({ value, ...field }: PickerProps) => {
     const unparsedMessage = isSkipped ? texts.nonexistent : texts.invalid
     const problem = instants.length > 1 ? texts.ambiguous : unparsedMessage
     textInput.current!.setCustomValidity(!text || instants.length === 1 ? '' : problem)
-    setChoices(instants.length > 1 ? instants.map((instant) => [appendUtcOffset(text, instant)]) : [])
+    setChoices(instants.length > 1 ? instants.map((instant) => [appendUtcOffset(text, instant, zone)]) : [])
   }
   const fill = (text: string) => {
     textInput.current!.value = text

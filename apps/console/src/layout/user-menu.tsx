@@ -1,16 +1,19 @@
 import { BookOpen, ChevronDown, LogOut } from 'lucide-react'
+import { useState } from 'react'
 import { withBasePath } from '../api/client.js'
 import { useSession, useSignOut } from '../api/session.js'
 import { Select } from '../components/form.js'
 import { Button } from '../components/page.js'
 import { Avatar, Badge } from '../components/inline.js'
-import { Time, usePreferences, useUiStrings, type Language, type TimeZoneChoice } from '../preferences/preferences.js'
+import { Time, usePreferences, useUiStrings, type Language } from '../preferences/preferences.js'
+import { getTimeZoneName, listTimeZoneChoices } from '../preferences/time-zone.js'
 
 /** The menu that shows the signed-in user, their scopes, and the language and time zone settings. */
 export const UserMenu = () => {
   const { userMenu: texts, keys } = useUiStrings()
   const user = useSession().data?.user
   const signOut = useSignOut()
+  const [isOpen, setOpen] = useState(false)
   if (!user) {
     return null
   }
@@ -23,7 +26,7 @@ export const UserMenu = () => {
         </span>
         <ChevronDown />
       </button>
-      <div id="viewer" popover="auto">
+      <div id="viewer" popover="auto" onBeforeToggle={({ newState }) => setOpen(newState === 'open')}>
         <div className="stack">
           <p>
             <strong className="line">{user.id}</strong>
@@ -40,7 +43,8 @@ export const UserMenu = () => {
             ))}
           </ul>
         </div>
-        <PreferenceFields />
+        {/* The list of time zones has hundreds of options, so render it only while the menu is open. */}
+        {isOpen && <PreferenceFields />}
         <div className="menu">
           <a className="button plain" href={withBasePath('/docs')} target="_blank" rel="noreferrer">
             <BookOpen />
@@ -57,7 +61,10 @@ export const PreferenceFields = () => {
   const { language, zone, change } = usePreferences()
   const texts = useUiStrings().userMenu
   const languages = { en: 'English', zh: '中文' }
-  const zones = { local: new Intl.DateTimeFormat().resolvedOptions().timeZone, utc: 'UTC' }
+  // Include the stored choice, because a browser update can replace a zone's name in the list with a newer one.
+  const choices = [...listTimeZoneChoices(), zone]
+  const zoneNames = Object.fromEntries(choices.map((choice) => [choice, getTimeZoneName(choice)]))
+  const zones = { ...zoneNames, local: texts.localZone(getTimeZoneName('local')) }
   return (
     <div className="fields">
       <label>
@@ -66,7 +73,7 @@ export const PreferenceFields = () => {
       </label>
       <label>
         {texts.zone}
-        <Select value={zone} options={zones} onChange={({ target }) => change({ zone: target.value as TimeZoneChoice })} />
+        <Select value={zone} options={zones} onChange={({ target }) => change({ zone: target.value })} />
       </label>
     </div>
   )

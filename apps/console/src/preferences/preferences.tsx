@@ -1,10 +1,8 @@
 import { createContext, use, useEffect, useMemo, useState, useSyncExternalStore, type ReactNode } from 'react'
 import { texts } from '../texts/texts.js'
+import { formatZoneSuffix, getTimeZoneName, isSupportedTimeZone, toIntlTimeZone, type TimeZoneChoice } from './time-zone.js'
 
 export type Language = keyof typeof texts
-
-/** The time zone in which times are displayed. `local` is the time zone of the user's computer. */
-export type TimeZoneChoice = 'local' | 'utc'
 
 interface Preferences {
   readonly language: Language
@@ -18,11 +16,11 @@ const readStoredPreferences = (): Partial<Preferences> => {
     return {}
   }
 }
-const getInitialPreferences = (): Preferences => ({
-  language: navigator.language.startsWith('zh') ? 'zh' : 'en',
-  zone: 'local',
-  ...readStoredPreferences(),
-})
+const getInitialPreferences = (): Preferences => {
+  const browserLanguage = navigator.language.startsWith('zh') ? 'zh' : 'en'
+  const { language = browserLanguage, zone = 'local' } = { ...readStoredPreferences() }
+  return { language, zone: isSupportedTimeZone(zone) ? zone : 'local' }
+}
 
 const Context = createContext<Preferences & { readonly change: (changes: Partial<Preferences>) => void }>(undefined!)
 
@@ -48,8 +46,7 @@ export const usePreferences = () => use(Context)
 export const useUiStrings = () => texts[use(Context).language]
 
 /** Returns the name of the displayed time zone, such as `Europe/Berlin`. */
-export const useTimeZoneName = (): string =>
-  usePreferences().zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone
+export const useTimeZoneName = (): string => getTimeZoneName(usePreferences().zone)
 
 const formats = new Map<string, Intl.DateTimeFormat>()
 
@@ -60,7 +57,7 @@ const formats = new Map<string, Intl.DateTimeFormat>()
 const useFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => {
   const { language, zone } = usePreferences()
   const key = JSON.stringify([language, zone, options])
-  const format = formats.get(key) ?? new Intl.DateTimeFormat(toLocale(language), { ...options, ...(zone === 'utc' && { timeZone: 'UTC' }) })
+  const format = formats.get(key) ?? new Intl.DateTimeFormat(toLocale(language), { ...options, timeZone: toIntlTimeZone(zone) })
   formats.set(key, format)
   return format
 }
@@ -80,7 +77,7 @@ export const useTimeFormat = ({ precise = false } = {}): ((at: string) => string
     second: '2-digit',
     ...(precise && { fractionalSecondDigits: 3 }),
   })
-  return (at) => format.format(new Date(at)) + (zone === 'utc' ? ' UTC' : '')
+  return (at) => format.format(new Date(at)) + formatZoneSuffix(at, zone)
 }
 
 /** Returns a function that formats a timestamp in short form. The date is omitted if it is today. */
@@ -90,7 +87,7 @@ export const useShortTimeFormat = (): ((at: string) => string) => {
   return (at) => {
     const [then, now] = [new Date(at), new Date()]
     const isToday = now.getTime() - then.getTime() < dayMs && date.format(then) === date.format(now)
-    return `${isToday ? '' : `${date.format(then)}, `}${time.format(then)}${zone === 'utc' ? ' UTC' : ''}`
+    return `${isToday ? '' : `${date.format(then)}, `}${time.format(then)}${formatZoneSuffix(at, zone)}`
   }
 }
 

@@ -1,7 +1,7 @@
-import type { TimeZoneChoice } from './preferences.js'
+import { getStartOfDay, getUtcOffsetMs } from '#formats'
+import { formatUtcOffset, toIntlTimeZone, type TimeZoneChoice } from './time-zone.js'
 
 const dayMs = 86_400_000
-const offsetAt = (time: number): number => new Date(time).getTimezoneOffset() * 60_000
 
 /** Returns whether a date exists. `Date` alone would accept February 30 as March 2. */
 const isValidDate = (day: string): boolean => {
@@ -23,15 +23,20 @@ export const parseTimeCandidates = (text: string, zone: TimeZoneChoice): readonl
   if (!day || !isValidDate(day)) {
     return []
   }
-  const isDateOnly = iso === day
-  const hasZone = /(Z|[+-]\d\d:?\d\d)$/i.test(iso.slice(day.length))
-  if (isDateOnly || hasZone || zone === 'utc') {
-    const time = new Date(`${iso}${isDateOnly ? 'T00:00' : ''}${zone === 'utc' && !hasZone ? 'Z' : ''}`)
-    return Number.isNaN(time.getTime()) ? [] : [time.toISOString()]
+  const timeZone = toIntlTimeZone(zone)
+  if (iso === day) {
+    return [new Date(getStartOfDay(day, timeZone)).toISOString()]
   }
-  const wallClock = Date.parse(`${iso}Z`)
-  const offsets = Number.isNaN(wallClock) ? [] : [...new Set([offsetAt(wallClock - dayMs), offsetAt(wallClock + dayMs)])]
-  const times = offsets.map((offset) => wallClock + offset).filter((time) => time - offsetAt(time) === wallClock)
+  const hasOffset = /(Z|[+-]\d\d:?\d\d)$/i.test(iso.slice(day.length))
+  const wallClock = Date.parse(hasOffset ? iso : `${iso}Z`)
+  if (Number.isNaN(wallClock)) {
+    return []
+  }
+  if (hasOffset) {
+    return [new Date(wallClock).toISOString()]
+  }
+  const offsets = new Set([wallClock - dayMs, wallClock + dayMs].map((time) => getUtcOffsetMs(time, timeZone)))
+  const times = [...offsets].map((offset) => wallClock - offset).filter((time) => time + getUtcOffsetMs(time, timeZone) === wallClock)
   return times.toSorted((a, b) => a - b).map((time) => new Date(time).toISOString())
 }
 
@@ -41,16 +46,12 @@ export const parseTime = (text: string, zone: TimeZoneChoice): string | undefine
   return others.length > 0 ? undefined : instant
 }
 
-/** Appends the local UTC offset at the given instant to a time that has none, as in `2026-10-25 02:30+01:00`. */
-export const appendUtcOffset = (text: string, instant: string): string => {
-  const minutes = -new Date(instant).getTimezoneOffset()
-  const [hours, rest] = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60]
-  return `${text.trim()}${minutes < 0 ? '-' : '+'}${String(hours).padStart(2, '0')}:${String(rest).padStart(2, '0')}`
-}
+/** Appends the time zone's UTC offset at the given instant to a time that has none, as in `2026-10-25 02:30+01:00`. */
+export const appendUtcOffset = (text: string, instant: string, zone: TimeZoneChoice): string =>
+  `${text.trim()}${formatUtcOffset(instant, zone)}`
 
 /** Formats a timestamp for a `datetime-local` input, in the displayed time zone and with millisecond precision. */
 export const formatForDateTimeInput = (at: string, zone: TimeZoneChoice): string => {
-  const time = new Date(at)
-  const shifted = zone === 'utc' ? time : new Date(time.getTime() - time.getTimezoneOffset() * 60_000)
-  return shifted.toISOString().slice(0, -1)
+  const time = Date.parse(at)
+  return new Date(time + getUtcOffsetMs(time, toIntlTimeZone(zone))).toISOString().slice(0, -1)
 }

@@ -1,5 +1,5 @@
-import type { TimeZoneChoice } from './preferences.js'
 import { formatForDateTimeInput, parseTime, parseTimeCandidates } from './time-input.js'
+import type { TimeZoneChoice } from './time-zone.js'
 
 const monthNames = 'january february march april may june july august september october november december'.split(' ')
 const dayMs = 86_400_000
@@ -55,6 +55,12 @@ const formatOffset = (offset: string): string => {
   return `${sign}${twoDigits(hours!)}:${minutes}`
 }
 
+/** Returns today's date at a UTC offset such as `+07:00` or `Z`. An invalid offset counts as UTC here, and `parseTime` rejects it later. */
+const getTodayAtOffset = (offset: string, now: Date): string => {
+  const offsetMs = -Date.parse(`1970-01-01T00:00${offset}`) || 0
+  return toDate(now.getTime() + offsetMs)
+}
+
 /**
  * Converts any time that the console displays, in either language, to a form that `parseTime` accepts. It also understands `today` and
  * `yesterday`. If the date is omitted, today is assumed. Text that is not recognized is returned unchanged.
@@ -71,7 +77,9 @@ export const normalizeTypedTime = (typed: string, zone: TimeZoneChoice, now = ne
     return new Date(now.getTime() - elapsedMs).toISOString()
   }
   const { date: dateText = '', hours, rest, zone: zoneName, offset } = dateAndTimePattern.exec(text)?.groups ?? {}
-  const today = formatForDateTimeInput(now.toISOString(), zoneName ? 'utc' : zone).slice(0, 10)
+  const utcSuffix = zoneName ? 'Z' : ''
+  const suffix = offset ? formatOffset(offset) : utcSuffix
+  const today = suffix ? getTodayAtOffset(suffix, now) : formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
   const date = text === '' ? undefined : normalizeDate(dateText, today)
   if (date === undefined) {
     return typed
@@ -79,8 +87,7 @@ export const normalizeTypedTime = (typed: string, zone: TimeZoneChoice, now = ne
   if (hours === undefined) {
     return date
   }
-  const utcSuffix = zoneName ? 'Z' : ''
-  return `${date} ${twoDigits(hours)}${rest}${offset ? formatOffset(offset) : utcSuffix}`
+  return `${date} ${twoDigits(hours)}${rest}${suffix}`
 }
 
 /** Returns the instant that the user typed or pasted, in RFC 3339 format, or undefined if the text is invalid or ambiguous. */

@@ -58,6 +58,7 @@ export const layoutTexts = {
     sessionExpires: ['Session expires', '会话到期'],
     language: ['Language', '语言'],
     zone: ['Time zone', '时区'],
+    localZone: (name: string) => [`Local (${name})`, `本机（${name}）`],
     signOut: ['Sign out', '退出登录'],
   },
 }

@@ -1,9 +1,9 @@
 // Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
 
+import { getStartOfDay } from '#formats'
+
 /** The smallest accepted Unix timestamp in milliseconds (March 1973). A smaller number is most likely in seconds by mistake. */
 export const minUnixTimestampMs = 1e11
-
-const dayMs = 24 * 3_600_000
 
 /** In a URL, an unencoded plus sign is decoded as a space, so a space is also accepted as the sign of the offset. */
 const timestampPattern = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(?:Z| ?([+ -])(\d\d)(?::?(\d\d))?)$/i
@@ -28,22 +28,11 @@ export const parseDate = (text: string, zone: string): string | null => {
   if (!isCalendarDate(text)) {
     return null
   }
-  const utcMidnight = Date.parse(text)
-  // Daylight saving time may begin or end near midnight, so try the UTC offsets from both before and after the change.
-  const candidates = [utcMidnight - dayMs, utcMidnight + dayMs].map((time) => utcMidnight - getOffsetMs(time, zone))
-  const timesInDay = candidates.filter((time) => time + getOffsetMs(time, zone) >= utcMidnight)
-  return toTimestamp(Math.min(...timesInDay))
+  return toTimestamp(getStartOfDay(text, zone))
 }
 
 /** Checks that the text is a real date. `Date.parse` alone would accept February 30 and treat it as a day in March. */
 const isCalendarDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && toTimestamp(Date.parse(text))?.startsWith(text) === true
-
-const getOffsetMs = (time: number, timeZone: string): number => {
-  const formatted = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).format(time)
-  const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(formatted) ?? []
-  const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)
-  return (sign === '-' ? -offsetSeconds : offsetSeconds) * 1000
-}
 
 /** Formats a time as RFC 3339. Returns null outside the years 0000 to 9999, because such timestamps do not sort correctly as strings. */
 const toTimestamp = (unixMs: number): string | null => {
