@@ -42,7 +42,7 @@ needing(['chromium'], 'the Audit page', () => {
       const page = await lookUpOwner(new Date().toISOString())
       await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
       await page.getByRole('row', { name: 'carla' }).first().waitFor()
-      await page.getByRole('link', { name: 'First', exact: true }).waitFor()
+      await page.getByRole('heading', { name: 'carla owned First on' }).waitFor()
 
       // The result survives a reload, so the URL can be shared.
       await page.reload()
@@ -53,24 +53,36 @@ needing(['chromium'], 'the Audit page', () => {
     it('accepts a room name and a relative time, and shows the owner first with formatted times', async () => {
       await eventually(async () => (await setup.world.api('get', '/v1/search?q=First')).body.rooms.length === 1)
       const page = await lookUpOwner('just now', 'first')
-      const answer = page.getByRole('status')
-      await answer.getByRole('heading', { name: 'carla' }).waitFor()
-      expect(await answer.innerText()).toMatch(/^carla\s+First on \d+ \w+ \d{4}, [\d:]{8} UTC\s+Owner from\s+\d+ \w+ \d{4}, /)
+      const result = page.getByRole('status')
+      await result.getByRole('heading', { name: 'carla' }).waitFor()
+      expect(await result.innerText()).toMatch(/^carla owned First on \d+ \w+ \d{4}, [\d:]{8} UTC\s+The owner of room audited/)
     })
 
-    it('explains that a room was not yet known if its events were recorded later', async () => {
+    it('explains that an owner was not yet known if the events were recorded later', async () => {
       const RoomInfo = { RoomId: 'backdated', Owner_Account: 'maya' }
       await setup.world
         .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: Date.now() - 3_600_000, RoomInfo })
         .expect(200)
       const page = await lookUpOwner('30 min ago', 'backdated')
-      await page.getByText(/^As known at \d+ \w+ \d{4}, .+ was not yet known at that time/).waitFor()
+      await page.getByText('This owner was not yet known at that time. The evidence was recorded later.').waitFor()
+    })
+
+    it('warns that the ledger showed a different owner at the time if the change was recorded later', async () => {
+      const RoomInfo = { RoomId: 'corrected', Owner_Account: 'maya' }
+      await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: Date.now() - 2_000, RoomInfo }).expect(200)
+      const at = Date.now()
+      await eventually(async () => Date.now() > at)
+      const change = { RoomId: 'corrected', Operator_Account: 'maya', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'ben' }
+      await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: at - 1_000, ...change }).expect(200)
+      const page = await lookUpOwner(new Date(at).toISOString(), 'corrected')
+      await page.getByRole('heading', { name: 'ben owned corrected' }).waitFor()
+      await page.getByText('At that time, the ledger showed maya as the owner.').waitFor()
     })
 
     it('offers the files for verifying an export offline', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
       const integrity = page.getByRole('region', { name: 'Verify without this service' })
-      const files = { 'Public key': 'key.txt', Checkpoint: 'checkpoint.txt', 'Offline verifier': 'verify.html' }
+      const files = { 'Download key': 'key.txt', 'Download checkpoint': 'checkpoint.txt', 'Download verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
         const [saved] = await Promise.all([
           page.waitForEvent('download'),
@@ -95,7 +107,7 @@ needing(['chromium'], 'the Audit page', () => {
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit/anomalies')
-      await page.getByLabel('Kind').selectOption('Gap in the owner trail')
+      await page.getByLabel('Type').selectOption('Gap in the owner trail')
       await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
       await page.getByLabel('Review status').selectOption('Reviewed')
@@ -115,7 +127,7 @@ needing(['chromium'], 'the Audit page', () => {
     it.each(['?kind=owner-gap', '#anomalies'])('opens the anomalies for the URL /audit%s', async (suffix) => {
       const page = await openConsole(setup.browser, setup.world, '/keys')
       await page.goto(`${setup.world.url}/audit${suffix}`)
-      await page.getByText('The room passed from anna to ben, but nobody reported how.').waitFor()
+      await page.getByText('The owner changed from anna to ben, but the vendor did not report the change.').waitFor()
       expect(page.url()).toBe(`${setup.world.url}/audit/anomalies${suffix.replace('#anomalies', '')}`)
     })
 
@@ -127,7 +139,7 @@ needing(['chromium'], 'the Audit page', () => {
       await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: Date.now() + 1, ...change }).expect(200)
       await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 2)
       const page = await openConsole(setup.browser, setup.world, '/audit/anomalies?roomId=handed')
-      await page.getByText('mallory acted in this room for the first time and made eve the owner.').waitFor()
+      await page.getByText('mallory made eve the owner. This was their first action in this room.').waitFor()
       const handover = page.getByText('anna handed their own room over to ben.')
       expect(await handover.count()).toBe(0)
       await page.getByLabel('Show routine handovers').click()

@@ -17,12 +17,12 @@ type Figure = (typeof figures)[number]
 
 interface Question {
   readonly text: string
-  /** The grouping, row, and column that hold the answer. Without a key, the answer is in the total row. */
+  /** The grouping, row, and column that hold the result. Without a key, the result is in the total row. */
   readonly by: By
   readonly key?: string
   readonly figure: Figure
   readonly sql: string
-  /** Calculates the answer from the rows of the CSV export. */
+  /** Calculates the result from the rows of the CSV export. */
   readonly csv: (lines: readonly Line[]) => number
 }
 
@@ -211,8 +211,8 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
     async ({ by, key, figure, sql, csv }) => {
       const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
       const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
-      const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
-      expect(answer).toBeGreaterThan(0)
+      const result = sums.reduce((total, item) => total + Number(item[figure]), 0)
+      expect(result).toBeGreaterThan(0)
 
       const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
       const name =
@@ -225,9 +225,9 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
       // A duration is displayed in whole minutes, so use its exact value, such as `PT5400S`.
       const onScreen = Number(cell.replaceAll(/^PT|S$|,/g, ''))
       expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
-        csv: answer,
-        warehouse: answer,
-        console: answer,
+        csv: result,
+        warehouse: result,
+        console: result,
       })
     },
   )

@@ -89,7 +89,10 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         ['open-stage', '40 min', '1', '–'],
         ['Total', '12 h 15 min', '7', '7,322'],
       ])
-      const csv = await page.getByRole('region', { name: 'Broadcasts' }).getByRole('link', { name: 'Download CSV' }).getAttribute('href')
+      const csv = await page
+        .getByRole('region', { name: 'Broadcasts' })
+        .getByRole('link', { name: 'Export broadcasts' })
+        .getAttribute('href')
       expect((await setup.world.api('get', csv!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
       await page.goto(`${setup.world.url}/accounts/maya`)
       const accountTable = page.getByRole('table', { name: 'Last 30 days' })

@@ -20,7 +20,7 @@ needing(['chromium'], "the console's initial download", () => {
     const setup = setUpBrowserAndService()
 
     it.each([
-      ['/', 'No room is live.'],
+      ['/', 'No rooms are live.'],
       ['/rooms', 'No rooms yet'],
     ])('stays under 300 KB gzipped, including the font, for %s with an empty cache', async (path, text) => {
       const page = await openConsole(setup.browser, setup.world, '/health')

@@ -64,12 +64,21 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       expect(await rows.count()).toBe(3)
     })
 
+    it('names the requester of a command in the feed, and emphasizes the names', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
+      const summary = page.getByText('all changed the owner from anna to ben.')
+      await summary.waitFor()
+      expect(await summary.locator('strong').allTextContents()).toEqual(['all', 'anna', 'ben'])
+    })
+
     it('summarizes an event, links to its room and operation, and shows JSON on demand', async () => {
       const [event] = (await setup.world.api('get', '/v1/events?types=OwnerChanged')).body.events
       const page = await openConsole(setup.browser, setup.world, `/events/${event.id}`)
       await page.getByRole('heading', { name: 'Owner changed', level: 1 }).waitFor()
       const { requestedBy } = (await setup.world.api('get', `/v1/operations/${event.operationid}`)).body
       await page.getByText(`${requestedBy.id} changed the owner from anna to ben.`).waitFor()
+      await page.getByText(`Requested by${requestedBy.id} (API key)`).waitFor()
+      await page.getByText('Vendor accountadministrator').waitFor()
       expect(await page.getByRole('link', { name: 'stage' }).getAttribute('href')).toBe('/rooms/stage')
       const json = page.getByText('"revision"')
       expect(await json.isVisible()).toBe(false)

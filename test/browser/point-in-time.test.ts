@@ -46,6 +46,13 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.getByText('Its last owner was carla.').waitFor()
     })
 
+    it("offers to go to the room's first event if the selected time is earlier", async () => {
+      const page = await open('?at=2020-01-01')
+      await page.getByText(/^Its first event occurred on \d+ \w+ \d{4}/).waitFor()
+      await page.getByRole('button', { name: 'Go to first event' }).click()
+      await page.getByText('the owner was anna.').waitFor()
+    })
+
     it('accepts a time in the format that the page displays', async () => {
       const page = await open()
       const printed = await page.getByRole('table', { name: 'Owner trail' }).locator('time').first().innerText()

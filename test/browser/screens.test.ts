@@ -99,8 +99,8 @@ needing(['chromium'], 'console pages', () => {
           expect([name, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([name, width])
           const relabeledButtons = page.locator('button[aria-label]').filter({ hasText: /\S/ })
           expect([name, await relabeledButtons.allTextContents()]).toEqual([name, []])
-          // The whole menu must be visible without scrolling.
-          expect([name, await page.getByRole('navigation').evaluate((menu) => menu.scrollWidth - menu.clientWidth)]).toEqual([name, 0])
+          // No menu link may be hidden behind a button, even on a phone.
+          expect([name, await page.getByRole('navigation').locator('.page-link:visible').count()]).toEqual([name, 10])
           // On the Chinese page, only the names of settings may be in English.
           const isMixed = name === 'production' && language === 'zh' && /([a-z]+ ){3}/.test(await page.getByRole('main').innerText())
           expect(isMixed).toBe(false)

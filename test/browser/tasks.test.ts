@@ -108,7 +108,7 @@ needing(['chromium'], 'common console tasks', () => {
         0,
         async ({ click, see }) => {
           await click(link('Callbacks'))
-          await see(page.getByText(/^[1-9]\d* in the last 5 minutes/))
+          await see(page.getByText(/\([1-9]\d* in the last 5 minutes\)/))
         },
       ],
       'count the rooms that an account owned last week': [
@@ -116,7 +116,7 @@ needing(['chromium'], 'common console tasks', () => {
         6,
         async ({ click, type, see }) => {
           await type('/lena\n')
-          await click(button('Last week'))
+          await click(button('Previous calendar week'))
           await see(page.getByRole('region', { name: 'Summary' }).getByText('41', { exact: true }).first())
         },
       ],
@@ -156,7 +156,7 @@ needing(['chromium'], 'common console tasks', () => {
         34,
         async ({ click, type, see }) => {
           await click(link('Webhooks'))
-          await click(button('New webhook'))
+          await click(button('Create webhook'))
           await type(`crm\t${receiver.url}\n`)
           await click(button('Send test event'))
           await see(status('Delivered'))
@@ -167,7 +167,7 @@ needing(['chromium'], 'common console tasks', () => {
         0,
         async ({ click, see }) => {
           await click(link('Health'))
-          await see(status('Working'))
+          await see(status('Running, but callbacks are missing'))
         },
       ],
     }

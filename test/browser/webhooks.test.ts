@@ -4,7 +4,7 @@ import { startReceiver } from '../support/receiver.js'
 import { stepsIn } from '../support/steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
-import { expectAccessible, openConsole } from './console.js'
+import { expectAccessible, getSubmitButton, openConsole } from './console.js'
 
 needing(['chromium'], 'webhooks and status pages', () => {
   describe('webhooks and status pages', () => {
@@ -25,11 +25,11 @@ needing(['chromium'], 'webhooks and status pages', () => {
     it('creates, tests, pauses, and deletes a webhook, and skips an event that keeps failing', async () => {
       const page = await openConsole(browser, world, '/webhooks')
       const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
-      await press('New webhook')
+      await press('Create webhook')
       await page.getByLabel('Name').fill('warehouse')
       await page.getByLabel('Endpoint URL').fill(receiver.url)
       await expectAccessible(page)
-      await press('Create webhook')
+      await getSubmitButton(page).click()
       expect(await page.getByText(/^whsec_/).textContent()).toMatch(/^whsec_\S{40,}$/)
       expect(await page.getByText('previous secret').count()).toBe(0)
       await press('Send test event')
@@ -42,7 +42,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
       await page.getByRole('link', { name: 'Health', exact: true }).click()
       await page
         .getByRole('status')
-        .getByText(/^Working, but webhook warehouse has been failing since [0-2]\d:[0-5]\d UTC$/)
+        .getByText(/^Running, but webhook warehouse has been failing since [0-2]\d:[0-5]\d UTC$/)
         .waitFor()
       await page.getByRole('link', { name: /^webhook warehouse has been failing/ }).click()
       await page.getByRole('row', { name: 'warehouse' }).getByRole('button', { name: 'Manage', exact: true }).click()
@@ -65,7 +65,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
     it('counts recent callbacks and lists them with their room', async () => {
       await stepsIn(world).create('reported').set('Prefer', 'wait=10').expect(200)
       const page = await openConsole(browser, world, '/callbacks')
-      await page.getByText(/^[1-9]\d* in the last 5 minutes, [1-9]\d* in the last hour\.$/).waitFor()
+      await page.getByText(/^[1-9]\d* callbacks? in the last hour \([1-9]\d* in the last 5 minutes\)$/).waitFor()
       const [, newest] = await page.getByRole('table', { name: 'Last received' }).getByRole('row').allTextContents()
       expect(newest).toMatch(/Live\.CallbackAfterCreateRoom.*reported.*Recorded.*\d\.\d s/)
       await page.close()
@@ -73,14 +73,14 @@ needing(['chromium'], 'webhooks and status pages', () => {
 
     it('shows when the service became unreachable, marks the data as stale, and recovers automatically', async () => {
       const page = await openConsole(browser, world, '/health')
-      const verdict = page.getByRole('status').getByText('Working', { exact: true })
+      const verdict = page.getByRole('status').getByText('Healthy', { exact: true })
       await verdict.waitFor()
       await page.route(/\/(v1|health)\//, (route) => route.abort())
       await page.getByText(/^Unreachable since [0-2]\d:[0-5]\d UTC$/).waitFor()
       await page.getByText(/^Showing data from .+ UTC\.$/).waitFor()
       await verdict.waitFor()
       await page.unrouteAll()
-      await page.getByText('Ready', { exact: true }).waitFor()
+      await page.getByRole('banner').getByText('Healthy', { exact: true }).waitFor()
       await page.getByText(/^Showing data from/).waitFor({ state: 'detached' })
       await page.close()
     })

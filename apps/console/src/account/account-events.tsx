@@ -3,7 +3,8 @@ import { withBasePath } from '../api/client.js'
 import { EventLink, RoomLink } from '../components/inline.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { useEventDescriptions, type DescribedEvent } from '../events/describe-event.js'
+import type { DescribedEvent } from '../events/describe-event.js'
+import { EventSummary } from '../events/event-summary.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 /** The fields of an exported event that this page uses. */
@@ -11,7 +12,10 @@ interface ExportedEvent {
   readonly id: string
   readonly type: string
   readonly data: DescribedEvent['data']
-  readonly metadata: Pick<DescribedEvent, 'actor' | 'source'> & { readonly occurredAt?: string; readonly recordedAt: string }
+  readonly metadata: Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> & {
+    readonly occurredAt?: string
+    readonly recordedAt: string
+  }
 }
 
 /** The maximum number of events shown. The export contains all of them. */
@@ -20,7 +24,6 @@ const maxShownEvents = 200
 /** Lists the events that mention the account as an owner, an admin, or the actor. */
 export const AccountEvents = ({ account }: { readonly account: string }) => {
   const { account: texts, history, rooms } = useUiStrings()
-  const { summarize } = useEventDescriptions()
   const exportUrl = (format: string) => withBasePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
   // Never refetch automatically, because every export request is recorded in the access log.
   const query = useQuery({
@@ -31,12 +34,18 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
   const columns: readonly TableColumn<ExportedEvent>[] = [
     {
       title: history.event,
-      cell: ({ id, type, data, metadata: { actor, source } }) => (
-        <EventLink eventId={id}>{summarize({ type, data, actor, source })}</EventLink>
+      cell: ({ id, type, data, metadata: { actor, source, operationId } }) => (
+        <EventLink eventId={id}>
+          <EventSummary event={{ type, data, actor, source, operationId }} />
+        </EventLink>
       ),
     },
-    { title: rooms.room, className: 'when', cell: ({ data }) => data.roomId && <RoomLink roomId={data.roomId} /> },
-    { title: history.time, className: 'when', cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} /> },
+    { title: rooms.room, className: 'when self-evident', cell: ({ data }) => data.roomId && <RoomLink roomId={data.roomId} /> },
+    {
+      title: history.time,
+      className: 'when self-evident',
+      cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} />,
+    },
   ]
   return (
     <Section

@@ -33,14 +33,16 @@ export const AccountPage = () => {
   const selection = { from: period.from, to: period.to, owner: account }
   return (
     <Page
-      title={texts.title(account)}
+      title={account}
+      description={
+        <span className="copyable">
+          {texts.subtitle} <CopyButton text={account} label={texts.copyId} />
+        </span>
+      }
       actions={
-        <>
-          <CopyButton text={account} />
-          <Link className="button" to="/broadcasts" search={{ owner: account }}>
-            {texts.broadcasts}
-          </Link>
-        </>
+        <Link className="button" to="/broadcasts" search={{ owner: account }}>
+          {texts.broadcasts}
+        </Link>
       }
     >
       <PeriodFields period={period} />

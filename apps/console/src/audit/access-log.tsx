@@ -51,7 +51,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
-    { title: history.actor, className: 'when', cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
+    { title: history.actor, className: 'when inline', cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
     {
       title: texts.request,
       className: 'text',

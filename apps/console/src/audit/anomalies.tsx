@@ -8,6 +8,7 @@ import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/f
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
 import { EmptyState, ErrorNotice, QueryResult } from '../components/page.js'
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
+import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
@@ -54,15 +55,15 @@ const AnomalyInbox = () => {
       cell: (anomaly) => (
         <input
           type="checkbox"
-          aria-label={`${anomaly.roomId}: ${summarize(anomaly)}`}
+          aria-label={`${anomaly.roomId}: ${toPlainText(summarize(anomaly))}`}
           checked={isSelected(anomaly)}
           onChange={() => toggle(anomaly)}
         />
       ),
     },
     { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
-    { title: rooms.room, className: 'narrow', cell: ({ roomId }) => (canReadRooms ? <RoomLink roomId={roomId} /> : roomId) },
-    { title: texts.detected, className: 'recent', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
+    { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => (canReadRooms ? <RoomLink roomId={roomId} /> : roomId) },
+    { title: texts.detected, className: 'recent self-evident', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
   const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies} />
   return (
@@ -94,14 +95,7 @@ const AnomalyInbox = () => {
             const counts = Object.entries(data.pages[0]?.total ?? {}).map(([name, count]) => `${titles[name]}: ${count}`)
             return (
               <>
-                <ul className="row">
-                  {counts.map((count) => (
-                    <li key={count}>
-                      <Badge>{count}</Badge>
-                    </li>
-                  ))}
-                </ul>
-                <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} />
+                <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} counts={counts} />
                 <Table
                   label={texts.anomalies}
                   columns={columns}
@@ -125,17 +119,18 @@ interface ReviewFormProps {
   readonly onSelect: (anomalies: readonly Anomaly[]) => void
   /** The anomalies that the "Select all" checkbox selects. */
   readonly selectable: readonly Anomaly[]
+  /** The number of anomalies of each kind, formatted for display. */
+  readonly counts: readonly string[]
 }
 
-/** Adds a review note to the selected anomalies. The form is always visible, so that selecting a row does not shift the table. */
-const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormProps) => {
+/** Adds a review note to the selected anomalies. Until one is selected, the counts take the place of the note field. */
+const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()
   const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/anomalies/reviews')
-  const save = (read: FieldReader, form: HTMLFormElement) => {
+  const save = (read: FieldReader) => {
     const [eventIds, kinds] = [selected.map((item) => item.eventIds.at(-1)!), [...new Set(selected.map(({ kind }) => kind))]]
     const onSuccess = () => {
-      form.reset()
       setSelected([])
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
@@ -144,17 +139,29 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormP
     mutate({ body: { note: read('note'), eventIds, kinds } }, { onSuccess })
   }
   return (
-    <Form className="fields reviewing" onSubmit={save}>
+    <Form className="reviewing" onSubmit={save}>
       <Checkbox
         label={texts.selectAll(selectable.length)}
         checked={selected.length >= selectable.length}
         onChange={({ target }) => setSelected(target.checked ? selectable : [])}
       />
-      <Field label={texts.note} name="note" maxLength={500} required />
-      <button type="submit" disabled={selected.length === 0 || isPending}>
-        {texts.markReviewed(selected.length)}
-      </button>
-      <ErrorNotice error={error} />
+      {selected.length === 0 ? (
+        <ul className="row">
+          {counts.map((count) => (
+            <li key={count}>
+              <Badge>{count}</Badge>
+            </li>
+          ))}
+        </ul>
+      ) : (
+        <div className="review-note">
+          <Field label={texts.note} name="note" maxLength={500} required />
+          <button type="submit" disabled={isPending}>
+            {texts.markReviewed(selected.length)}
+          </button>
+          <ErrorNotice error={error} />
+        </div>
+      )}
     </Form>
   )
 }
@@ -165,8 +172,8 @@ const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
   const { kind, eventIds, reviews = [] } = anomaly
   return (
     <>
-      <strong>{summarize(anomaly)}</strong>
-      <span className="line quiet">
+      <Sentence text={summarize(anomaly)} />
+      <span className="line quiet tags">
         <Badge tone={kind === 'operator-new-to-room' ? 'quiet' : 'warn'} title={anomalies[kind].detail}>
           {anomalies[kind].title}
         </Badge>

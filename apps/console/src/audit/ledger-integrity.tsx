@@ -24,17 +24,21 @@ export const IntegrityPage = () => {
         <ul className="items wraps">
           <li>
             <FileDescription name="key" />
-            <DownloadLink label={texts.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
+            <DownloadLink label={texts.download.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
           </li>
           {note && (
             <li>
               <FileDescription name="checkpoint" />
-              <Button icon={Download} label={texts.checkpoint} onClick={() => downloadText('checkpoint.txt', 'text/plain', note)} />
+              <Button
+                icon={Download}
+                label={texts.download.checkpoint}
+                onClick={() => downloadText('checkpoint.txt', 'text/plain', note)}
+              />
             </li>
           )}
           <li>
             <FileDescription name="verifier" />
-            <DownloadLink label={texts.verifier} href={withBasePath('/verify.html')} fileName="verify.html" />
+            <DownloadLink label={texts.download.verifier} href={withBasePath('/verify.html')} fileName="verify.html" />
           </li>
         </ul>
       </Section>

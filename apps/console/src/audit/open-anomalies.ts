@@ -1,4 +1,5 @@
 import { api, type Schemas } from '../api/client.js'
+import { markName } from '../components/sentence.js'
 import { useEventDescriptions } from '../events/describe-event.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
@@ -10,31 +11,31 @@ export const getAnomalyKey = ({ kind, eventIds }: Anomaly): string => `${kind} $
 export const useOpenAnomalyCount = (): number | undefined =>
   api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, { refetchInterval: 15_000 }).data?.open
 
-/** Returns a function that summarizes an anomaly in one sentence. */
+/** Returns a function that summarizes an anomaly in one sentence. Display the result with `Sentence`. */
 export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {
-  const { anomalySummaries: texts, actor: actorTexts, operations, duration } = useUiStrings()
-  const { getTitle, describeActor } = useEventDescriptions()
+  const { anomalySummaries: texts, operations, duration } = useUiStrings()
+  const { getTitle, describeActor, describeRequester } = useEventDescriptions()
   const formatTime = useTimeFormat()
   const describeAction = (type: string): string => texts.actions[type] ?? getTitle(type)
   return (anomaly) => {
     switch (anomaly.kind) {
       case 'owner-change-unreported':
       case 'owner-gap':
-        return texts[anomaly.kind](anomaly.expected, anomaly.found)
+        return texts[anomaly.kind](markName(anomaly.expected), markName(anomaly.found))
       case 'late-callback':
         return texts[anomaly.kind](getTitle(anomaly.type), duration(anomaly.delayMs / 1000))
       case 'changed-after-destroy':
         return texts[anomaly.kind](describeActor(anomaly.actor), describeAction(anomaly.type), formatTime(anomaly.destroyedAt))
       case 'confirmed-by-reconciliation':
       case 'accepted-but-not-done':
-        return texts[anomaly.kind](actorTexts.requester(anomaly.requestedBy), operations.kinds[anomaly.operation])
+        return texts[anomaly.kind](describeRequester(anomaly.requestedBy), operations.kinds[anomaly.operation])
       case 'operator-new-to-room': {
         const { actor, onBehalfOf, type, newOwner, routine } = anomaly
-        const who = onBehalfOf ? actorTexts.requester({ id: actor.id, onBehalfOf }) : describeActor(actor)
+        const who = onBehalfOf ? describeRequester({ id: actor.id, onBehalfOf }) : describeActor(actor)
         if (routine) {
-          return texts.handover(who, newOwner!)
+          return texts.handover(who, markName(newOwner!))
         }
-        return texts[anomaly.kind](who, newOwner === undefined ? describeAction(type) : texts.madeOwner(newOwner))
+        return texts[anomaly.kind](who, newOwner === undefined ? describeAction(type) : texts.madeOwner(markName(newOwner)))
       }
       case 'implausible-time':
         return texts[anomaly.kind](getTitle(anomaly.type), anomaly.claimedAt)

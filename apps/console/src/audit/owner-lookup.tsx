@@ -1,14 +1,15 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { Printer } from 'lucide-react'
+import { DoorOpen, Printer } from 'lucide-react'
 import { useState } from 'react'
 import { withBasePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
-import { DownloadLink, Notice, QueryResult, Section } from '../components/page.js'
+import { CopyButton, DownloadLink, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
-import { Avatar, DescriptionItem, RoomLink } from '../components/inline.js'
+import { Avatar, DescriptionItem } from '../components/inline.js'
+import { markName, Sentence } from '../components/sentence.js'
 import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
@@ -90,84 +91,99 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
     <QueryResult query={query}>
       {(lookup) => (
         <>
-          <Answer lookup={lookup} />
-          {lookup.evidence.length > 0 && <Evidence lookup={lookup} />}
+          <Result lookup={lookup} />
+          {lookup.owners.length > 0 ? <OwnersTable owners={lookup.owners} /> : <OwnershipPeriod lookup={lookup} />}
+          <EarlierKnowledge lookup={lookup} />
         </>
       )}
     </QueryResult>
   )
 }
 
-/** Shows the owner and the period of ownership, followed by the summary sentence that the API and the printable report also use. */
-const Answer = ({ lookup }: { readonly lookup: Lookup }) => {
-  const { audit: texts, trail } = useUiStrings()
+interface LookupProps {
+  readonly lookup: Lookup
+}
+
+/** Names the owner, followed by the statement that the API and the printable report also use. */
+const Result = ({ lookup }: LookupProps) => {
+  const texts = useUiStrings().audit
   const formatTime = useTimeFormat()
-  const { owner, candidates, roomId, roomName, at, since, sinceWithin, until, untilWithin, sentence } = lookup
+  const { owner, candidates, roomId, roomName, at, sentence, evidence } = lookup
+  const [room, time] = [markName(roomName || roomId), formatTime(at)]
+  const withoutOwner = candidates ? texts.ownerUnknown(room, time) : texts.noOwner(room, time)
   return (
-    <div role="status" className="stack divided">
-      <div className="lead">
+    <div className="stack divided">
+      <div role="status" className="lead">
         {owner !== null && <Avatar account={owner} />}
         <div>
-          <h3 className="answer">{owner ?? (candidates ? texts.ownerUnknown : texts.noOwner)}</h3>
-          <p className="quiet">
-            {roomName ? <RoomLink roomId={roomId}>{roomName}</RoomLink> : roomId} {texts.ownerOn(formatTime(at))}
-          </p>
+          <h3 className="result">
+            <Sentence text={owner === null ? withoutOwner : texts.ownedRoom(markName(owner), room, time)} />
+          </h3>
+          <p className="quiet small">{sentence}</p>
         </div>
       </div>
-      <dl className="pairs">
-        {owner !== null && (
-          <>
-            <DescriptionItem name={texts.ownerFrom} value={<TimeOrRange at={since} within={sinceWithin} />} />
-            <DescriptionItem name={texts.ownerUntil} value={<TimeOrRange at={until} within={untilWithin} openLabel={trail.ongoing} />} />
-          </>
-        )}
-        <DescriptionItem name={texts.candidates} value={candidates?.join(', ')} />
-      </dl>
-      <p className="quiet small">{sentence}</p>
+      {evidence.length > 0 && <ResultActions lookup={lookup} />}
     </div>
   )
 }
 
-/** Matches the timestamps in the API's summary sentence. Each timestamp is in UTC or has a UTC offset. */
-const sentenceTimePattern = /\d{4}-\d\d-\d\d[T\s][\d:.]+(Z|\s(GMT|[+−-]\d\d?(:\d\d)?))/g
-
-/** Shows the supporting events, and what the ledger knew at the time, which can differ if a callback arrived late. */
-const Evidence = ({ lookup: { roomId, at, owner, knownThen, owners } }: { readonly lookup: Lookup }) => {
+const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
   const texts = useUiStrings().audit
   const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
-  const formatTime = useTimeFormat()
-  const formatSentenceTime = (text: string): string => {
-    const instant = parseTypedTime(text, 'utc')
-    return instant ? formatTime(instant) : text
+  return (
+    <p className="row">
+      <a
+        className="button"
+        href={withBasePath(`/v1/audit/report?${new URLSearchParams({ roomId, at, zone })}`)}
+        target="_blank"
+        rel="noreferrer"
+      >
+        <Printer />
+        {texts.printableReport}
+      </a>
+      <DownloadLink
+        label={texts.exportWithProof}
+        href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)}
+        fileName={`${roomId}.ndjson`}
+      />
+      <CopyButton text={sentence} label={texts.copyStatement} />
+      {canReadRooms && (
+        <Link className="button plain" to="/rooms/$roomId" params={{ roomId }}>
+          <DoorOpen />
+          {texts.viewRoom}
+        </Link>
+      )}
+    </p>
+  )
+}
+
+/** Shows the period of ownership if the owner trail is not available, as for a user without the `rooms:read` scope. */
+const OwnershipPeriod = ({ lookup: { owner, since, sinceWithin, until, untilWithin } }: LookupProps) => {
+  const texts = useUiStrings().trail
+  if (owner === null) {
+    return null
   }
   return (
-    <>
-      {owners.length > 0 && <OwnersTable owners={owners} />}
-      <Notice title={texts.knownThen} tone={knownThen.owner && knownThen.owner !== owner ? 'warn' : 'info'}>
-        {knownThen.sentence.replace(sentenceTimePattern, formatSentenceTime)} {owner && !knownThen.owner && texts.recordedLater}
-      </Notice>
-      <p className="row">
-        {canReadRooms && (
-          <Link className="button" to="/rooms/$roomId" params={{ roomId }}>
-            {texts.viewRoom}
-          </Link>
-        )}
-        <a
-          className="button"
-          href={withBasePath(`/v1/audit/report?${new URLSearchParams({ roomId, at, zone })}`)}
-          target="_blank"
-          rel="noreferrer"
-        >
-          <Printer />
-          {texts.printableReport}
-        </a>
-        <DownloadLink
-          label={texts.exportWithProof}
-          href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)}
-          fileName={`${roomId}.ndjson`}
-        />
-      </p>
-    </>
+    <dl className="pairs">
+      <DescriptionItem name={texts.start} value={<TimeOrRange at={since} within={sinceWithin} />} />
+      <DescriptionItem name={texts.end} value={<TimeOrRange at={until} within={untilWithin} openLabel={texts.ongoing} />} />
+    </dl>
+  )
+}
+
+/** Explains what the ledger knew at the selected time, if events that were recorded later have changed the result. */
+const EarlierKnowledge = ({ lookup: { owner, knownThen } }: LookupProps) => {
+  const texts = useUiStrings().audit
+  if (knownThen.owner === owner) {
+    return null
+  }
+  if (knownThen.owner === null) {
+    return <p className="quiet small">{texts.recordedLater}</p>
+  }
+  return (
+    <Notice tone="warn" title={texts.correctedLater}>
+      <Sentence text={texts.ownerKnownThen(markName(knownThen.owner))} />
+    </Notice>
   )
 }

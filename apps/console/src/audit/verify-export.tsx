@@ -1,4 +1,5 @@
 import { useMutation } from '@tanstack/react-query'
+import { Upload } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
@@ -22,6 +23,7 @@ export const ExportVerifier = () => {
   const { language } = usePreferences()
   const [auditTexts, texts] = [useUiStrings().audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
+  const [fileName, setFileName] = useState<string>()
   const abortController = useRef(new AbortController())
   const { mutate, data, error, isPending } = useMutation({
     mutationFn: async (form: FormData) => {
@@ -40,7 +42,20 @@ export const ExportVerifier = () => {
   return (
     <Section title={texts.verify} description={texts.verifyDetail}>
       <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack">
-        <Field label={texts.exportToVerify} type="file" name="file" accept=".ndjson,.csv,.txt,.json" />
+        <div className="drop-zone">
+          <Field
+            label={texts.exportToVerify}
+            type="file"
+            name="file"
+            accept=".ndjson,.csv,.txt,.json"
+            onChange={({ target }) => setFileName(target.files?.[0]?.name)}
+          />
+          {/* This text replaces the browser's own, which is not in the console's language. */}
+          <p aria-hidden="true">
+            <Upload />
+            <span className="cut">{fileName ?? auditTexts.chooseExport}</span>
+          </p>
+        </div>
         <details>
           <summary>{texts.options}</summary>
           <div className="stack">

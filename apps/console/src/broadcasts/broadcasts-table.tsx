@@ -40,7 +40,7 @@ const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, rooms, trail, fields, downloadCsv, duration, onAir } = useUiStrings()
+  const { broadcasts: texts, rooms, trail, fields, duration, onAir } = useUiStrings()
   const { owner } = selection
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
@@ -64,7 +64,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       const note = countsForOtherOwner ? texts.countsToward(longestOwner) : texts.countsTowardEndDay
       return (
         <span className="quiet">
-          (<Quantity value={value} />){name === 'totalViewers' && <span className="line">{note}</span>}
+          (<Quantity value={value} />){name === 'totalViewers' && <span className="line small">{note}</span>}
         </span>
       )
     },
@@ -76,7 +76,11 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     cell: (broadcast) => <OnAirCell broadcast={broadcast} owner={owner} />,
   }
   const columns: readonly TableColumn<Broadcast>[] = [
-    { title: rooms.room, cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} /> },
+    {
+      title: rooms.room,
+      className: 'stacked',
+      cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} />,
+    },
     {
       title: trail.start,
       className: 'recent',
@@ -85,7 +89,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     },
     {
       title: trail.end,
-      className: 'recent',
+      className: 'recent corner badge-only',
       cell: ({ status, endedAt, endedWithin }) =>
         status === 'live' ? <Badge tone="good">{texts.live}</Badge> : <TimeOrRange at={endedAt} within={endedWithin} isRelative />,
     },
@@ -104,7 +108,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
             <Quantity value={counted} isLowerBound={isLowerBound} isDuration />
             {isPartlyCounted && <span className="line quiet">{texts.ofTotal(isLowerBound ? `${texts.atLeast} ${length}` : length)}</span>}
             {includesIdleTime && (
-              <span className="line unsure small" title={texts.openTimeNote}>
+              <span className="line quiet" title={texts.openTimeNote}>
                 {texts.includesIdleTime}
               </span>
             )}
@@ -128,16 +132,18 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
         ),
     },
     statisticColumn(fields.totalViewers, 'totalViewers', '-viewers'),
-    statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'),
+    { ...statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'), className: 'number secondary' },
     statisticColumn(fields.totalGiftCoins, 'totalGiftCoins', '-coins'),
-    statisticColumn(fields.totalLikesReceived, 'totalLikesReceived'),
+    { ...statisticColumn(fields.totalLikesReceived, 'totalLikesReceived'), className: 'number secondary' },
   ]
   return (
     <Section
       title={title}
-      actions={<DownloadLink kind="plain" label={downloadCsv} href={toCsvUrl('/v1/broadcasts', params)} fileName="broadcasts.csv" />}
+      actions={
+        <DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', params)} fileName="broadcasts.csv" />
+      }
     >
-      <PagedTable label={title} columns={columns} query={query} keyOf={keyOf} sort="-startedAt" emptyText={texts.empty} />
+      <PagedTable label={title} columns={columns} query={query} keyOf={keyOf} sort="-startedAt" rowHeight={62} emptyText={texts.empty} />
     </Section>
   )
 }

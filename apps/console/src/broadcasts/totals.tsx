@@ -31,12 +31,12 @@ interface TotalsDownloadProps {
 
 /** A link that downloads the broadcast totals as CSV. The totals grouped by owner and day serve as the pay statement. */
 export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
-  const { broadcasts: texts, downloadCsv } = useUiStrings()
+  const texts = useUiStrings().broadcasts
   const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
   if (by === 'owner-day') {
     return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} fileName="pay-statement.csv" />
   }
-  return <DownloadLink kind="plain" label={downloadCsv} href={href} fileName={`${by}s.csv`} />
+  return <DownloadLink kind="plain" label={texts.exports[by]} href={href} fileName={`${by}s.csv`} />
 }
 
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
@@ -143,7 +143,6 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     (): readonly Row[] => (isComplete && totals.length > 1 ? [...totals, computeGrandTotal(totals)] : totals),
     [totals, isComplete],
   )
-  const longest = Math.max(...totals.map(({ seconds }) => seconds))
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
     className: 'number',
@@ -160,12 +159,7 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     {
       title: texts.duration,
       className: 'number time',
-      cell: ({ seconds, uncertain, isTotal }) => (
-        <>
-          <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />
-          {!isTotal && <span className="share" style={{ width: `${(100 * seconds) / (longest || 1)}%` }} />}
-        </>
-      ),
+      cell: ({ seconds, uncertain }) => <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />,
     },
     ...(totals.some(hasOnAirTime) ? [onAirColumn] : []),
     {
@@ -176,7 +170,7 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     statisticColumn(fields.totalViewers, 'viewers'),
     statisticColumn(fields.totalGiftsSent, 'giftsSent'),
     statisticColumn(fields.totalGiftCoins, 'giftCoins'),
-    statisticColumn(fields.totalLikesReceived, 'likes'),
+    { ...statisticColumn(fields.totalLikesReceived, 'likes'), className: 'number secondary' },
   ]
   return <Table label={label} columns={columns} rows={rows} keyOf={keyOf} onEnd={onEnd} hasMore={!isComplete} />
 }
@@ -202,11 +196,7 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
       />
       <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && <OnAirTime totals={totals} />} note={onAirNote} />
       {children}
-      <DescriptionItem
-        name={fields.totalViewers}
-        value={<Quantity value={totals.viewers} isLowerBound={isPartial} />}
-        note={texts.viewersHint}
-      />
+      <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
       <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
     </dl>
   )
@@ -235,12 +225,12 @@ export const Quantity = ({ value, isLowerBound = false, isDuration = false }: Qu
   const texts = useUiStrings().broadcasts
   const { language } = usePreferences()
   if (value === null || value === undefined || (isLowerBound && value === 0)) {
-    return <span className="unsure">{texts.unknown}</span>
+    return <span className="quiet">{texts.unknown}</span>
   }
   const figure = isDuration ? <Duration seconds={value} /> : value.toLocaleString(language)
   return isLowerBound ? (
     <span>
-      <span className="unsure small">{texts.atLeast}</span> {figure}
+      <span className="quiet small">{texts.atLeast}</span> {figure}
     </span>
   ) : (
     figure
@@ -249,5 +239,5 @@ export const Quantity = ({ value, isLowerBound = false, isDuration = false }: Qu
 
 export const OwnerLink = ({ account }: { readonly account: string | null }) => {
   const texts = useUiStrings().broadcasts
-  return account === null ? <span className="unsure">{texts.unknown}</span> : <AccountWithAvatar account={account} />
+  return account === null ? <span className="quiet">{texts.unknown}</span> : <AccountWithAvatar account={account} />
 }

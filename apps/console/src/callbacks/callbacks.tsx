@@ -75,14 +75,19 @@ const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) 
   const canReadRooms = useHasScope()('rooms:read')
   const columns: readonly TableColumn<Report['recent'][number]>[] = [
     { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
-    { title: rooms.room, cell: ({ roomId }) => (roomId && canReadRooms ? <RoomLink roomId={roomId} /> : <FieldValue value={roomId} />) },
+    {
+      title: rooms.room,
+      className: 'self-evident',
+      cell: ({ roomId }) => (roomId && canReadRooms ? <RoomLink roomId={roomId} /> : <FieldValue value={roomId} />),
+    },
     {
       title: texts.result,
+      className: 'corner',
       cell: ({ result }) => <Badge tone={resultTones[result]}>{callbackResultLabel(texts.resultNames, result)}</Badge>,
     },
-    { title: texts.delay, className: 'number', cell: ({ delayMs }) => (delayMs === null ? '–' : texts.seconds(delayMs / 1000)) },
-    { title: texts.sender, cell: ({ sender }) => sender },
-    { title: history.time, className: 'recent', cell: ({ at }) => <Time at={at} isRelative /> },
+    { title: texts.delay, className: 'number inline', cell: ({ delayMs }) => (delayMs === null ? '–' : texts.seconds(delayMs / 1000)) },
+    { title: texts.sender, className: 'secondary', cell: ({ sender }) => sender },
+    { title: history.time, className: 'recent self-evident', cell: ({ at }) => <Time at={at} isRelative /> },
   ]
   return (
     <Section title={texts.recent(arrivals.length)}>

@@ -54,7 +54,7 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
   return (
     <Section title={texts.lastHour} isCard>
       <div>
-        <p className="answer">{texts.recentCounts(sumCallbacks(lastHour.slice(-5)), sumCallbacks(lastHour))}</p>
+        <p className="result">{texts.recentCounts(sumCallbacks(lastHour.slice(-5)), sumCallbacks(lastHour))}</p>
         <p className="quiet">
           {texts.lastReceived}: <Time at={recent[0]?.at} />
         </p>

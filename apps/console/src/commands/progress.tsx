@@ -116,9 +116,11 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
 export const OperationParameters = ({ operation: { parameters } }: { readonly operation: Pick<Operation, 'parameters'> }) => {
   const { fields } = useUiStrings()
   return (
-    <TextLines
-      className="line quiet"
-      lines={Object.entries(parameters).map(([name, value]) => `${fieldLabel(fields, name)}: ${String(value)}`)}
-    />
+    <span className="changes">
+      <TextLines
+        className="quiet small"
+        lines={Object.entries(parameters).map(([name, value]) => `${fieldLabel(fields, name)}: ${[value].flat().map(String).join(', ')}`)}
+      />
+    </span>
   )
 }

@@ -1,5 +1,6 @@
 import { useNavigate, useSearch } from '@tanstack/react-router'
-import { useEffect, useMemo, useState, type ReactNode } from 'react'
+import { SlidersHorizontal } from 'lucide-react'
+import { Children, useEffect, useMemo, useState, type ReactNode } from 'react'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field, Form, Select } from './form.js'
@@ -58,7 +59,7 @@ export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterPr
     const timer = setTimeout(() => setFilters({ ...search, [name]: filterValue || undefined }), 250)
     return () => clearTimeout(timer)
   })
-  const inputProps = type === 'time' ? { placeholder: 'YYYY-MM-DD hh:mm' } : { type }
+  const inputProps = type === 'time' ? { placeholder: 'YYYY-MM-DD hh:mm', className: 'time' } : { type }
   const field = <Field label={label} value={input} onChange={({ target }) => setInput(target.value)} {...inputProps} />
   if (!suggest) {
     return field
@@ -89,13 +90,26 @@ export const SelectFilter = ({ name, label, options, emptyLabel }: SelectFilterP
   )
 }
 
-/** Lays out a page's filter fields, with a button that clears them all. */
+/** The query parameters that do not expand the filters on a phone, because their values are visible elsewhere. */
+const alwaysVisibleParams = new Set(['q', 'sort', 'operationId'])
+
+/** Lays out a page's filter fields, with a button that clears them all. A phone shows only the first field until more are needed. */
 export const FilterBar = ({ children }: { readonly children: ReactNode }) => {
-  const { clearFilters } = useUiStrings()
+  const { clearFilters, filters } = useUiStrings()
   const [search, setFilters] = useFilters()
+  const hasFilters = Object.keys(search).some((name) => !alwaysVisibleParams.has(name))
+  const [isExpanded, setExpanded] = useState(hasFilters)
+  const [hadFilters, setHadFilters] = useState(hasFilters)
+  if (hadFilters !== hasFilters) {
+    setHadFilters(hasFilters)
+    setExpanded(isExpanded || hasFilters)
+  }
+  const [firstField, ...otherFields] = Children.toArray(children)
   return (
-    <Form className="fields">
-      {children}
+    <Form className="fields filters">
+      {firstField}
+      <Button icon={SlidersHorizontal} label={filters} aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)} />
+      {otherFields}
       {Object.keys(search).length > 0 && <Button kind="plain" label={clearFilters} onClick={() => setFilters({})} />}
     </Form>
   )

@@ -46,10 +46,11 @@ export const AccountLink = ({ account }: { readonly account: string | null | und
 export const getAccountColorStyle = (account: string): CSSProperties => {
   let hash = 0
   for (const character of account) {
-    hash = (hash * 131 + character.codePointAt(0)!) % 1_000_003
+    hash = (hash * 271 + character.codePointAt(0)!) % 1_000_003
   }
-  // Multiplying by the golden angle gives similar IDs, such as consecutive numbers, very different hues.
-  return { '--hue': Math.round(hash * 137.508) % 360 } as CSSProperties
+  // Multiplying by the golden ratio gives similar IDs, such as consecutive numbers, very different hues. The hues range from green to
+  // pink, because amber and red are reserved for warnings.
+  return { '--hue': 135 + Math.round(((hash * 1.618034) % 1) * 225) } as CSSProperties
 }
 
 /** A decorative circle with the first letter of an account. */

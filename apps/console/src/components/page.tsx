@@ -190,7 +190,7 @@ export const LoadingIndicator = () => (
 )
 
 /** A button that copies text to the clipboard and briefly confirms it. */
-export const CopyButton = ({ text }: { readonly text: string }) => {
+export const CopyButton = ({ text, label }: { readonly text: string; readonly label?: string }) => {
   const texts = useUiStrings()
   const [copied, setCopied] = useState(false)
   const copy = async () => {
@@ -206,7 +206,7 @@ export const CopyButton = ({ text }: { readonly text: string }) => {
     <Button
       kind="plain"
       icon={copied ? Check : Copy}
-      label={<span aria-live="polite">{copied ? texts.copied : texts.copy}</span>}
+      label={<span aria-live="polite">{copied ? texts.copied : (label ?? texts.copy)}</span>}
       onClick={() => void copy()}
     />
   )

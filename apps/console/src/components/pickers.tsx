@@ -124,7 +124,7 @@ export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<Su
  *
  * @param props.value The initial value, in RFC 3339 format.
  */
-export const TimeField = ({ value, ...field }: PickerProps) => {
+export const TimeField = ({ value, placeholder = 'YYYY-MM-DD hh:mm', ...field }: PickerProps) => {
   const { zone } = usePreferences()
   const texts = useUiStrings().timeInput
   const textInput = useRef<HTMLInputElement>(null)
@@ -156,7 +156,7 @@ export const TimeField = ({ value, ...field }: PickerProps) => {
             .replace('T', ' ')
             .replace(/\.000$/, '')
         }
-        placeholder="YYYY-MM-DD hh:mm"
+        placeholder={placeholder}
         onInput={({ currentTarget }) => validate(currentTarget.value)}
       />
       <Button kind="plain" icon={CalendarDays} aria-label={texts.pick} onClick={() => calendarInput.current?.showPicker()} />

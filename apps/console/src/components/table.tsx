@@ -12,7 +12,8 @@ export interface TableColumn<Row> {
   readonly cell: (row: Row) => ReactNode
   /**
    * The column's CSS class: `wide`, `when`, `number`, and others. See `styles/tables.css`. On a phone, a `secondary` column is
-   * hidden, and a `self-evident` one has no title.
+   * hidden, a `self-evident` one has no title, an `inline` one has its title on the same line, a `text` one gets the full width, and a
+   * `corner` one is at the top right of its row.
    */
   readonly className?: string
   /** The API sort order that a click on the header applies, such as `-updatedAt`. A second click reverses it. */

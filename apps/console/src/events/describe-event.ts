@@ -1,6 +1,6 @@
-import { api, type Schemas } from '../api/client.js'
-import { useHasScope } from '../api/session.js'
+import type { Schemas } from '../api/client.js'
 import { fieldLabel } from '../components/inline.js'
+import { markName } from '../components/sentence.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
 /** The event data fields that are used to summarize an event. Each event type has only some of them. */
@@ -48,7 +48,7 @@ export const fromFeedEvent = ({ type, data, authtype, authid, origin, operationi
 /** The vendor often repeats every room property in an update. A summary names the properties only if there are at most this many. */
 const maxNamedFields = 3
 
-/** Returns functions that describe an event's type, actor, and content in readable text. */
+/** Returns functions that describe an event's type, actor, and content. Display the descriptions with `Sentence`. */
 export const useEventDescriptions = () => {
   const { eventTypes, eventSummaries: texts, actor: actorTexts, fields } = useUiStrings()
 
@@ -56,25 +56,31 @@ export const useEventDescriptions = () => {
     if (!actor) {
       return actorTexts.unknown
     }
-    return { account: actor.id, apiClient: actorTexts.apiClient(actor.id), system: actorTexts.system }[actor.kind]
+    const name = markName(actor.id)
+    return { account: name, apiClient: actorTexts.apiClient(name), system: actorTexts.system }[actor.kind]
   }
+
+  const describeRequester = ({ id, onBehalfOf }: Pick<Schemas['Requester'], 'id' | 'onBehalfOf'>): string =>
+    actorTexts.requester({ id: markName(id), onBehalfOf: onBehalfOf && markName(onBehalfOf) })
 
   const summarizeOwnerChange = ({ data: { from, to = '' }, actor, source }: DescribedEvent, who: string): string => {
     if (source === 'reconciliation') {
-      return texts.ownerFound(to)
+      return texts.ownerFound(markName(to))
     }
-    return from !== undefined && actor?.id === from ? texts.handedOver(from, to) : texts.ownerChanged(who, from, to)
+    const isHandover = from !== undefined && actor?.id === from
+    return isHandover ? texts.handedOver(markName(from), markName(to)) : texts.ownerChanged(who, from && markName(from), markName(to))
   }
 
   const buildSummary = (event: DescribedEvent): string => {
     const { type, data, actor, source } = event
     // The vendor attributes every command to this service's admin account. That name is not informative, so show a generic label.
-    const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.command : describeActor(actor)
-    const who = data.requestedBy ? actorTexts.requester(data.requestedBy) : reportedActor
+    const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.unnamedClient : describeActor(actor)
+    const who = data.requestedBy ? describeRequester(data.requestedBy) : reportedActor
+    const owner = data.owner && markName(data.owner)
     const isFoundByCheck = source === 'reconciliation'
     switch (type) {
       case 'RoomCreated':
-        return texts.created(who, data.owner === who ? undefined : data.owner)
+        return texts.created(who, owner === who ? undefined : owner)
       case 'RoomUpdated': {
         const names = Object.keys(data.info ?? {}).map((name) => fieldLabel(fields, name))
         return isFoundByCheck ? texts.updateFound : texts.updated(who, names.length <= maxNamedFields ? names : [])
@@ -88,15 +94,15 @@ export const useEventDescriptions = () => {
       case 'RoomMetadataDeleted':
         return texts.metadataDeleted(who, data.keys ?? [])
       case 'RoomAdminsChanged':
-        return (data.change === 'add' ? texts.adminsAdded : texts.adminsRemoved)(who, data.admins ?? [])
+        return (data.change === 'add' ? texts.adminsAdded : texts.adminsRemoved)(who, data.admins?.map(markName) ?? [])
       case 'RoomObserved':
-        return data.exists ? texts.roomFound(data.owner) : texts.roomGone
+        return data.exists ? texts.roomFound(owner) : texts.roomGone
       case 'RoomCreationRequested':
       case 'RoomUpdateRequested':
       case 'RoomDestructionRequested':
         return texts[type](who)
       case 'OwnerChangeRequested':
-        return texts[type](who, data.parameters?.newOwner ?? '–')
+        return texts[type](who, markName(data.parameters?.newOwner ?? '–'))
       case 'RequestRejected':
         return texts[type](data.vendor?.errorInfo)
       case 'RequestAccepted':
@@ -111,15 +117,5 @@ export const useEventDescriptions = () => {
   /** Chinese puts a space after a Latin name, but not after a Chinese one such as 服务商. */
   const summarize = (event: DescribedEvent): string => buildSummary(event).replace(/^(\p{Script=Han}+) (?=\p{Script=Han})/u, '$1')
 
-  return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, summarize }
-}
-
-/** Summarizes one event. If a command caused the event, this also fetches the operation to find out who requested it. */
-export const useEventSummary = (event: DescribedEvent): string => {
-  const { summarize } = useEventDescriptions()
-  const { operationId = '', data } = event
-  const enabled = useHasScope()('rooms:read') && operationId !== '' && !data.requestedBy
-  const operation = api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } }, { enabled })
-  const isByCommand = event.actor?.kind === 'apiClient' && operation.data !== undefined
-  return summarize(isByCommand ? { ...event, data: { ...data, requestedBy: operation.data.requestedBy } } : event)
+  return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, describeRequester, summarize }
 }

@@ -4,9 +4,10 @@ import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../components/inline.js'
 import { Copyable, Page, QueryResult, Section } from '../components/page.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { useEventDescriptions, useEventSummary, type DescribedEvent, type EventData } from './describe-event.js'
+import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
+import { EventSummary, useRequester } from './event-summary.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
 
 interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> {
@@ -28,27 +29,28 @@ export const EventPage = () => {
 }
 
 const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
-  const { event: texts, rooms, operations, history, fields, sources } = useUiStrings()
-  const { describeActor } = useEventDescriptions()
+  const { event: texts, room, rooms, operations, history, fields, sources } = useUiStrings()
+  const zoneName = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
   const { content, recordedAt, callback } = event
   const data = content.data as EventData
   const { actor, source, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
-  const summary = useEventSummary({ type: content.type, data, actor, source, operationId })
+  const describedEvent = { type: content.type, data, actor, source, operationId }
   const roomId = content.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(content.stream) : undefined
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
-  const actorLabel = actor?.kind === 'account' && canReadRooms ? <AccountWithAvatar account={actor.id} /> : describeActor(actor)
   return (
     <>
       <div className="card">
-        <p className="answer">{summary}</p>
+        <p className="result">
+          <EventSummary event={describedEvent} />
+        </p>
         <dl className="properties">
           <DescriptionItem name={rooms.room} value={roomId && (canReadRooms ? <RoomLink roomId={roomId} /> : roomId)} />
           <DescriptionItem
             name={operations.operation}
             value={operationId && (canReadRooms ? <OperationLink operationId={operationId}>{operationId}</OperationLink> : operationId)}
           />
-          <DescriptionItem name={history.actor} value={actor && actorLabel} />
+          <ActorItems event={describedEvent} />
           <DescriptionItem name={fields.reason} value={data.reason} />
           <DescriptionItem name={texts.occurred} value={occurredAt && <TimeOrRange at={within ? null : occurredAt} within={within} />} />
           <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
@@ -57,10 +59,33 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
             value={callback ? history.sender(callback.receivedFrom, callback.command) : source && sources[source]}
           />
         </dl>
+        <p className="quiet small">{room.timeZoneHint(zoneName)}</p>
       </div>
       <Section title={texts.stored}>
         <StoredEventJson event={event} />
       </Section>
+    </>
+  )
+}
+
+/** Shows who caused an event. For a command, the requester differs from the account that the vendor saw, so both are listed. */
+const ActorItems = ({ event }: { readonly event: DescribedEvent }) => {
+  const { actor: texts, operations, history, userMenu, fields } = useUiStrings()
+  const canReadRooms = useHasScope()('rooms:read')
+  const requester = useRequester(event)
+  const { actor, source } = event
+  const isVendorAccount = actor?.kind === 'apiClient' && source !== 'command'
+  const actorName = actor?.kind === 'system' ? texts.system : actor?.id
+  const actorLabel = actor?.kind === 'account' && canReadRooms ? <AccountWithAvatar account={actor.id} /> : actorName
+  return (
+    <>
+      {requester && (
+        <DescriptionItem name={operations.requestedBy} value={texts.credential(requester.id, userMenu.kinds[requester.kind])} />
+      )}
+      <DescriptionItem name={fields.onBehalfOf} value={requester?.onBehalfOf} />
+      {(isVendorAccount || !requester) && (
+        <DescriptionItem name={isVendorAccount ? texts.vendorAccount : history.actor} value={actorLabel} />
+      )}
     </>
   )
 }

@@ -9,12 +9,13 @@ import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Pag
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js'
+import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 type FeedEvent = Schemas['CloudEvent']
 
-/** Shows the event feed as other programs receive it, and the consumers that read it. */
+/** Shows the event feed as integrations receive it, and the consumers that read it. */
 export const FeedPage = () => {
   const { layout, feed: texts, eventTypes, fields } = useUiStrings()
   const [{ types, roomId }] = useFilters()
@@ -48,8 +49,8 @@ const LiveEvents = ({ filter }: FilterProps) => {
   const frozenIds = new Set(frozenEvents?.map(({ id }) => id))
   const columns: readonly TableColumn<FeedEvent>[] = [
     { title: history.event, cell: (event) => <EventCell event={event} /> },
-    { title: rooms.room, className: 'when', cell: ({ subject }) => <RoomLink roomId={subject} /> },
-    { title: texts.recorded, className: 'when', cell: ({ recordedtime }) => <Time at={recordedtime} /> },
+    { title: rooms.room, className: 'narrow self-evident', cell: ({ subject }) => <RoomLink roomId={subject} /> },
+    { title: texts.recorded, className: 'when self-evident', cell: ({ recordedtime }) => <Time at={recordedtime} /> },
   ]
   return (
     <Section
@@ -72,7 +73,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
             columns={columns}
             rows={frozenEvents ?? events}
             keyOf={({ id }) => id}
-            rowHeight={66}
+            rowHeight={42}
             emptyText={texts.waiting}
             emptyIcon={Rss}
             hasExternalSearch
@@ -83,20 +84,20 @@ const LiveEvents = ({ filter }: FilterProps) => {
   )
 }
 
-/** Summarizes an event. Expanding it shows the JSON that other programs receive. */
+/** Summarizes an event. Expanding it shows the JSON that integrations receive. */
 const EventCell = ({ event }: { readonly event: FeedEvent }) => {
   const { feed: texts, event: eventTexts } = useUiStrings()
-  const { getTitle, summarize } = useEventDescriptions()
+  const { getTitle } = useEventDescriptions()
   const canAudit = useHasScope()('audit:read')
   const [isExpanded, setExpanded] = useState(false)
   const described = fromFeedEvent(event)
-  const title = <strong>{getTitle(described.type)}</strong>
+  const title = getTitle(described.type)
   return (
     <div className="stack">
       <div className="apart nowrap">
-        <div>
-          {canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title}
-          <span className="line quiet">{summarize(described)}</span>
+        <div className="feed-event">
+          <span className="quiet">{canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title}</span>
+          <EventSummary event={described} />
         </div>
         <Button
           kind="plain"
@@ -158,6 +159,7 @@ const Consumers = () => {
     { title: texts.name, cell: ({ name }) => name },
     {
       title: texts.lag,
+      className: 'corner',
       cell: ({ lag, lagIsAtLeast = false }) => (
         <Badge tone={lag ? 'warn' : 'good'}>{lag ? texts.behind(lag, lagIsAtLeast) : texts.upToDate}</Badge>
       ),
@@ -165,6 +167,7 @@ const Consumers = () => {
     { title: texts.createdBy, cell: ({ createdBy }) => createdBy.id },
     {
       title: texts.actions,
+      className: 'text self-evident',
       cell: ({ name }) => (
         <span className="row">
           <Button label={texts.seek} onClick={() => setDialog({ name, Component: SeekDialog })} />

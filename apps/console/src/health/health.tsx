@@ -40,7 +40,7 @@ export const HealthPage = () => {
   )
 }
 
-/** A health problem. Its text completes the status headline, as in "Working, but callbacks are missing". */
+/** A health problem. Its text completes the status headline, as in "Running, but callbacks are missing". */
 interface HealthProblem {
   readonly text: string
   /** The page where the user can learn more or fix the problem. */
@@ -88,10 +88,10 @@ const HealthSummary = ({ status }: StatusProps) => {
   return (
     <div role="status" className={`notice verdict ${tone}`}>
       <Icon />
-      {problems.length === 0 && <strong>{texts.working}</strong>}
+      {problems.length === 0 && <strong>{texts.healthy}</strong>}
       {problems.map(({ text, to, isFatal }, index) => (
         <p key={text}>
-          {index === 0 && <strong>{isFatal ? texts.notWorking : texts.working}</strong>}
+          {index === 0 && <strong>{isFatal ? texts.unhealthy : texts.running}</strong>}
           {index === 0 && (isFatal ? texts.fatalSeparator : texts.warningSeparator)}
           {to ? <Link to={to}>{text}</Link> : <span>{text}</span>}
         </p>
@@ -222,7 +222,7 @@ export const ProductionChecklistPage = () => {
   const texts = useUiStrings().production
   const status = api.useQuery('get', '/v1/status')
   return (
-    <Page title={texts.title}>
+    <Page title={texts.title} description={<Link to="/health">{texts.back}</Link>}>
       <QueryResult query={status}>
         {({ checklist }) => (
           <Section title={texts.remaining(checklist.filter(({ ok }) => !ok).length)}>

@@ -30,7 +30,7 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
       <header className="bar">
         <Link to="/" className="brand">
           <img src={logoUrl} alt="" width={24} height={24} />
-          Room Ledger
+          <span>Room Ledger</span>
         </Link>
         {hasScope('rooms:read') && <GlobalSearch />}
         {isSandbox && (

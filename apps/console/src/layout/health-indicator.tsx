@@ -49,7 +49,11 @@ export const HealthIndicator = () => {
     isUnreachable && liveness.dataUpdatedAt
       ? texts.unreachableSince(formatShortTime(new Date(liveness.dataUpdatedAt).toISOString()))
       : texts.healthStates[isUnreachable ? 'unreachable' : state]
-  const dot = <span className={`dot ${isUnreachable ? 'bad' : tones[state]}`}>{text}</span>
+  const dot = (
+    <span className={`dot ${isUnreachable ? 'bad' : tones[state]}`}>
+      <span>{text}</span>
+    </span>
+  )
   return hasScope('admin') ? (
     <Link to="/health" className="health-indicator">
       {dot}

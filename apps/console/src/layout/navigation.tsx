@@ -1,4 +1,4 @@
-import { Link } from '@tanstack/react-router'
+import { Link, useLocation } from '@tanstack/react-router'
 import {
   Activity,
   ArrowDownToLine,
@@ -12,6 +12,7 @@ import {
   Webhook,
   type LucideIcon,
 } from 'lucide-react'
+import { useEffect, useRef } from 'react'
 import { useHasScope, type Scope } from '../api/session.js'
 import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -30,17 +31,36 @@ export const menuPages = [
   { name: 'keys', scope: 'admin', icon: KeyRound, group: 'administration' },
 ] as const satisfies readonly { name: string; scope: Scope; icon: LucideIcon; group: string }[]
 
+/** The menu item to highlight on the detail pages whose paths do not start with the name of a menu page. */
+const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'feed' }
+
 export const Navigation = () => {
   const texts = useUiStrings().layout
   const hasScope = useHasScope()
   const pages = menuPages.filter(({ scope }) => hasScope(scope))
+  const section = useLocation().pathname.split('/')[1]!
+  const currentPage = parentPages[section] ?? section
+  const list = useRef<HTMLUListElement>(null)
+  // On a narrow screen, the menu scrolls sideways. Keep the current page's link in the middle.
+  useEffect(() => {
+    const menu = list.current!
+    const item = menu.querySelector<HTMLElement>(`[data-page="${CSS.escape(currentPage)}"]`)
+    if (!item) {
+      return undefined
+    }
+    const observer = new ResizeObserver(() => {
+      menu.scrollLeft = item.offsetLeft - (menu.clientWidth - item.offsetWidth) / 2
+    })
+    observer.observe(menu)
+    return () => observer.disconnect()
+  }, [currentPage])
   return (
     <nav aria-label={texts.mainMenu}>
-      <ul>
+      <ul ref={list}>
         {pages.map(({ name, icon: Icon, group }, index) => (
-          <li key={name} className={group === pages[index - 1]?.group ? undefined : 'starts-group'}>
+          <li key={name} data-page={name} className={group === pages[index - 1]?.group ? undefined : 'starts-group'}>
             {/* Preload each page's code, so that it still opens while the service is down or after a deployment replaces the files. */}
-            <Link to={`/${name}`} className="page-link" preload="render">
+            <Link to={`/${name}`} className={name === currentPage ? 'page-link current' : 'page-link'} preload="render">
               <Icon />
               {texts[name]}
             </Link>

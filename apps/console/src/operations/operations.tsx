@@ -7,6 +7,7 @@ import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { capitalize } from '../texts/format.js'
 
 /** Lists the operations of all users, with pending operations at the top. */
 export const OperationsPage = () => {
@@ -15,11 +16,12 @@ export const OperationsPage = () => {
   const query = { ...search, limit: 100 } as object
   const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
   const loadMore = useLoadMore(operations)
+  const statusOptions = Object.fromEntries(Object.entries(texts.statuses).map(([status, label]) => [status, capitalize(label)]))
   return (
     <Page title={layout.operations} description={texts.description}>
       {operationId && <SingleOperation operationId={operationId} />}
       <FilterBar>
-        <SelectFilter name="status" label={fields.status} options={texts.statuses} />
+        <SelectFilter name="status" label={fields.status} options={statusOptions} />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="requestedBy" label={texts.requestedBy} />
         <TextFilter name="since" label={texts.requestedSince} type="time" />
@@ -114,17 +116,10 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       ),
     },
     ...(withRoom ? [{ title: rooms.room, className: 'self-evident', cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
-    {
-      title: fields.status,
-      className: 'self-evident',
-      cell: (operation) => (
-        <>
-          <Outcome operation={operation} /> <RetryButton operation={operation} />
-        </>
-      ),
-    },
+    { title: fields.status, className: 'corner', cell: (operation) => <Outcome operation={operation} /> },
     {
       title: texts.requestedBy,
+      className: 'text inline',
       cell: ({ requestedBy, reason }) => (
         <>
           {actor.requester(requestedBy)}
@@ -132,8 +127,22 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
         </>
       ),
     },
-    { title: texts.requested, className: 'recent self-evident', cell: ({ requestedAt }) => <Time at={requestedAt} isRelative /> },
-    { title: texts.vendorResponse, cell: (operation) => <VendorResponse operation={operation} /> },
+    {
+      title: texts.requested,
+      className: withRoom ? 'recent self-evident' : 'when self-evident',
+      cell: ({ requestedAt }) => <Time at={requestedAt} isRelative={withRoom} />,
+    },
+    {
+      title: texts.vendorResponse,
+      className: 'text response',
+      cell: (operation) => (
+        <>
+          <VendorResponse operation={operation} />
+          {operation.cause && <span className="line quiet">{texts.causes[operation.cause] ?? operation.cause}</span>}
+          <RetryButton operation={operation} />
+        </>
+      ),
+    },
   ]
   return <Table {...table} label={layout.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
 }
@@ -154,25 +163,24 @@ const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operati
     )
   }
   return (
-    <details>
+    <details className="secondary">
       <summary>OK</summary>
       <code>{vendor.requestId}</code>
     </details>
   )
 }
 
-const Outcome = ({ operation: { status, cause, confirmation } }: { readonly operation: Operation }) => {
+const Outcome = ({ operation: { status, confirmation } }: { readonly operation: Operation }) => {
   const { operations: texts, sources } = useUiStrings()
   return (
     <>
       <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>
       {confirmation && (
-        <span className="line quiet">
+        <span className="line quiet secondary">
           {sources[confirmation.source]}, <Time at={confirmation.occurredAt} isRelative />
         </span>
       )}
       {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}
-      {cause && <span className="line quiet">{texts.causes[cause] ?? cause}</span>}
     </>
   )
 }

@@ -7,7 +7,9 @@ import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
 import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
-import { fromFeedEvent, useEventSummary } from '../events/describe-event.js'
+import { Sentence } from '../components/sentence.js'
+import { fromFeedEvent } from '../events/describe-event.js'
+import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
@@ -41,18 +43,24 @@ export const OverviewPage = () => {
       <ul className="stats">
         <Stat {...liveLink} label={texts.liveNow} value={formatCount(live.data)} detail={texts.liveDetail} />
         {hasScope('audit:read') && <AnomaliesStat />}
-        <Stat {...failuresLink} label={texts.failedOperations} value={formatCount(failures.data)} detail={broadcasts.last7Days} />
+        <Stat
+          {...failuresLink}
+          label={texts.failedOperations}
+          value={formatCount(failures.data)}
+          detail={broadcasts.last7Days}
+          tone={failures.data?.items.length ? 'bad' : undefined}
+        />
         {hasScope('admin') && <CallbacksStat />}
       </ul>
       <div className="columns">
         {hasScope('audit:read') && <OpenAnomalies />}
+        <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
+          <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
+        </Section>
         <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
           <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
         </Section>
         {hasScope('events:read') && <OwnerChanges />}
-        <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
-          <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
-        </Section>
       </div>
     </Page>
   )
@@ -109,14 +117,12 @@ const LiveRooms = ({ broadcasts }: { readonly broadcasts: readonly Schemas['Broa
   return <ShortList rows={rows} emptyText={texts.noneLive} />
 }
 
-const EventSummary = ({ event }: { readonly event: Schemas['CloudEvent'] }) => useEventSummary(fromFeedEvent(event))
-
 const OwnerChanges = () => {
   const texts = useUiStrings().overview
   const canAudit = useHasScope()('audit:read')
   const { query, events } = useRecentEvents({ filter: 'types=OwnerChanged', initialCount: rowsPerList, maxCount: rowsPerList })
   const rows = events.map((event) => {
-    const summary = <EventSummary event={event} />
+    const summary = <EventSummary event={fromFeedEvent(event)} />
     return {
       key: event.id,
       title: canAudit ? <EventLink eventId={event.id}>{summary}</EventLink> : summary,
@@ -147,7 +153,7 @@ const OpenAnomalies = () => {
     key: getAnomalyKey(anomaly),
     title: (
       <Link to="/audit/anomalies" search={{ roomId: anomaly.roomId }}>
-        {summarize(anomaly)}
+        <Sentence text={summarize(anomaly)} />
       </Link>
     ),
     detail: <RoomLink roomId={anomaly.roomId} />,

@@ -9,21 +9,30 @@ interface StatProps extends Pick<LinkProps, 'to' | 'search'> {
   /** Undefined while the value is loading or unavailable. */
   readonly value: ReactNode
   readonly detail: ReactNode
+  /** Colors a value that needs attention. */
+  readonly tone?: 'warn' | 'bad' | undefined
 }
 
 /** A key figure that links to its details. */
-export const Stat = ({ label, value = '–', detail, ...link }: StatProps) => (
+export const Stat = ({ label, value = '–', detail, tone, ...link }: StatProps) => (
   <li>
     <Link {...link}>
-      {label} <strong>{value}</strong> <small>{detail}</small>
+      {label} <strong className={tone}>{value}</strong> <small>{detail}</small>
     </Link>
   </li>
 )
 
 export const AnomaliesStat = () => {
   const texts = useUiStrings().overview
+  const count = useOpenAnomalyCount()
   return (
-    <Stat to="/audit/anomalies" label={texts.openAnomalies} value={useOpenAnomalyCount()?.toLocaleString('en')} detail={texts.needReview} />
+    <Stat
+      to="/audit/anomalies"
+      label={texts.openAnomalies}
+      value={count?.toLocaleString('en')}
+      detail={texts.needReview}
+      tone={count ? 'warn' : undefined}
+    />
   )
 }
 

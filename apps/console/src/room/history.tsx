@@ -72,7 +72,7 @@ const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps)
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
     { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} inferredOwners={inferredOwners} /> },
-    { title: texts.actor, cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
+    { title: texts.actor, className: 'text inline', cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
     ({ entries }: Group) => toSearchText([entries, entries.map(({ type }) => eventTypes[type as keyof typeof eventTypes])]),

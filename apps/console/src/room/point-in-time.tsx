@@ -1,8 +1,9 @@
+import { History } from 'lucide-react'
 import { useState } from 'react'
 import { api } from '../api/client.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
-import { Button, Notice, Section } from '../components/page.js'
+import { Button, EmptyState, Notice } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
@@ -20,22 +21,50 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const send = (read: FieldReader) => show({ at: parseTypedTime(read('at'), zone), knownAt: parseTypedTime(read('knownAt'), zone) })
   const isNow = !asOf.at && !asOf.knownAt
   return (
-    <Section
-      title={texts.pointInTime}
-      description={texts.timeZoneHint(zoneName)}
-      actions={!isNow && <Button kind="plain" label={texts.backToNow} onClick={() => show({})} />}
-    >
-      <Form className="time-form" onSubmit={send}>
-        <TimeField label={texts.at} name="at" value={asOf.at} />
-        <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} />
-        <p className="quiet hint">{texts.knownAtHint}</p>
-        <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+    <section aria-label={texts.pointInTime}>
+      <Form className={isNow ? 'time-form' : 'time-form past'} onSubmit={send}>
+        <TimeField label={texts.at} name="at" value={asOf.at} placeholder={texts.now} />
+        <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} placeholder={texts.now} />
         <button type="submit" className="second">
           {texts.show}
         </button>
+        <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+        <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
       </Form>
       {hasInvalidTime && <Notice role="alert" title={timeInput.invalid} />}
-    </Section>
+      {/* The notice follows the form, so that it does not move the slider when it appears. */}
+      {!isNow && (
+        <Notice tone="warn" title={texts.pastView}>
+          {texts.pastViewDetail}
+          <Button label={texts.backToNow} onClick={() => show({})} />
+        </Notice>
+      )}
+    </section>
+  )
+}
+
+/** Returns when the room's first event occurred, or undefined while it is loading. */
+const useFirstEventTime = (roomId: string): string | undefined => {
+  const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })
+  return data?.items[0]?.occurredAt
+}
+
+/** Explains that the selected time is before the room's first event, and offers to go to that event. */
+export const NotYetKnown = ({ roomId }: { readonly roomId: string }) => {
+  const texts = useUiStrings().room
+  const formatTime = useTimeFormat()
+  const [, setFilters] = useFilters()
+  const { at } = usePointInTimeParams()
+  const firstEventAt = useFirstEventTime(roomId)
+  return (
+    <EmptyState icon={History} title={texts.notYetKnown}>
+      {firstEventAt && (
+        <>
+          {at && at < firstEventAt ? texts.firstEventOccurred(formatTime(firstEventAt)) : texts.noEventsRecorded}
+          <Button label={texts.goToFirstEvent} onClick={() => setFilters({ at: firstEventAt }, true)} />
+        </>
+      )}
+    </EmptyState>
   )
 }
 
@@ -50,9 +79,9 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
   const formatTime = useTimeFormat()
   const formatShortTime = useShortTimeFormat()
   const [dragValue, setDragValue] = useState<number>()
-  const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })
+  const firstEventAt = useFirstEventTime(roomId)
   const [now] = useState(Date.now)
-  const start = data?.items[0] && Date.parse(data.items[0].occurredAt)
+  const start = firstEventAt === undefined ? undefined : Date.parse(firstEventAt)
   if (start === undefined || start >= now) {
     return null
   }
@@ -64,7 +93,7 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
     setDragValue(undefined)
   }
   return (
-    <div>
+    <div className="slider">
       <input
         type="range"
         aria-label={texts.slider}

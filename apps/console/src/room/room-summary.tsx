@@ -30,7 +30,7 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
     >
       <OwnerHeadline room={room} isNow={isNow} />
       <UncertaintyNotes room={room} isNow={isNow} />
-      <dl className="pairs divided">
+      <dl className="pairs divided compact">
         <DescriptionItem name={rooms.created} value={<Time at={createdAt} />} />
         <DescriptionItem name={rooms.updated} value={<Time at={updatedAt} />} />
         <DescriptionItem name={texts.lastReported} value={isNow && <Time at={room.vendorHeardAt} />} />
@@ -84,7 +84,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
     <div className="lead">
       {accounts.length === 1 && !ownerUncertainty && <Avatar account={accounts[0]!} />}
       <div>
-        <p className="answer">{texts.ownerSentence(when, links, isDestroyed)}</p>
+        <p className="result">{texts.ownerSentence(when, links, isDestroyed)}</p>
         {since && (
           <p className="quiet">
             {isDestroyed ? texts.destroyedPrefix : texts.becameOwnerPrefix} {since}

@@ -1,17 +1,17 @@
 import { useParams } from '@tanstack/react-router'
-import { History, SearchX } from 'lucide-react'
+import { SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Notice, Page } from '../components/page.js'
+import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './shared.js'
 import { RoomHistory } from './history.js'
 import { OnAirSection } from './on-air.js'
-import { PointInTimeForm } from './point-in-time.js'
+import { NotYetKnown, PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
 import { RoomSummary } from './room-summary.js'
 
@@ -55,20 +55,12 @@ export const RoomPage = () => {
       {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (
         <>
-          <div className="columns with-aside">
-            <div className="stack fill">
-              {toProblem(shown.error).status === 404 ? (
-                <EmptyState icon={History} title={texts.notYetKnown}>
-                  {texts.notYetKnownDetail}
-                </EmptyState>
-              ) : (
-                <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
-              )}
-            </div>
-            <PointInTimeForm roomId={roomId} />
-          </div>
-          {/* The notice follows the form, so that it does not move the slider when it appears. */}
-          {!isNow && <Notice title={texts.pastView}>{texts.pastViewDetail}</Notice>}
+          <PointInTimeForm roomId={roomId} />
+          {toProblem(shown.error).status === 404 ? (
+            <NotYetKnown roomId={roomId} />
+          ) : (
+            <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
+          )}
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
           {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}

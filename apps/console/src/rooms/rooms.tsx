@@ -17,7 +17,7 @@ type Room = Schemas['ListedRoom']
 /** Lists the rooms that match the filters. The filters are kept in the URL so that it can be shared. */
 export const RoomsPage = () => {
   const { layout, rooms: texts, operations, downloadCsv: csvLabel } = useUiStrings()
-  const [search] = useFilters()
+  const [search, setFilters] = useFilters()
   const { rooms, changed, update } = useRooms(search)
   const [isCreating, setCreating] = useState(false)
   const canCommand = useHasScope()('rooms:command')
@@ -42,7 +42,9 @@ export const RoomsPage = () => {
           const items = flattenPages(data)
           if (items.length === 0) {
             return isFiltered ? (
-              <EmptyState icon={SearchX} title={texts.noMatch} />
+              <EmptyState icon={SearchX} title={texts.noMatch}>
+                <Button label={texts.showAll} onClick={() => setFilters({})} />
+              </EmptyState>
             ) : (
               <EmptyState icon={DoorOpen} title={texts.empty}>
                 {texts.emptyDetail}
@@ -105,7 +107,7 @@ const RoomsTable = ({ rooms, ...paging }: { readonly rooms: readonly Room[]; rea
     { title: fields.owner, className: 'when self-evident', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
     {
       title: fields.status,
-      className: 'status self-evident',
+      className: 'status corner',
       cell: ({ status, flags, pendingOperations }) => (
         <span className="row">
           <Badge tone={status === 'active' ? 'good' : 'quiet'}>{texts.statuses[status]}</Badge>

@@ -2,7 +2,8 @@ import { formatNumber, pluralize } from './format.js'
 
 export const accountTexts = {
   account: {
-    title: (account: string) => [`Account ${account}`, `账号 ${account}`],
+    subtitle: ['Account', '账号'],
+    copyId: ['Copy ID', '复制 ID'],
     broadcasts: ['All broadcasts', '全部直播场次'],
     ownedInPeriod: ['Rooms owned in this period', '此时段拥有的房间'],
     ownedNow: ['Rooms owned now', '现在拥有的房间'],
@@ -17,7 +18,7 @@ export const accountTexts = {
     summary: ['Summary', '概况'],
     from: ['From', '从'],
     to: ['To', '到'],
-    lastWeek: ['Last week', '上周'],
+    lastWeek: ['Previous calendar week', '上一自然周'],
     events: ['Events that mention this account', '提到此账号的事件'],
     noEvents: ['No events mention this account.', '没有事件提到此账号。'],
     truncated: (count: number) => [
@@ -27,21 +28,27 @@ export const accountTexts = {
     export: (format: string) => [`Export as ${format}`, `导出为 ${format}`],
     personalData: ['Personal data', '个人数据'],
     accessRequest: ['Data access request', '数据查阅请求'],
-    accessRequestDetail: ['Download every event that an erasure of this account would change.', '下载抹除此账号时会改动的所有事件。'],
+    accessRequestDetail: ['Download every event that contains this account’s personal data.', '下载包含此账号个人数据的所有事件。'],
     exportAll: (format: string) => [`Export all data (${format})`, `导出全部数据（${format}）`],
     erasure: {
       request: ['Erasure request', '抹除请求'],
       requestDetail: [
-        'Replace the account with a pseudonym everywhere. You see a preview first.',
+        'Replace the account with a pseudonym everywhere. You can preview the changes first.',
         '在所有地方用化名替换此账号。执行前会先显示预览。',
       ],
       dialogTitle: (account: string) => [`Erase ${account}`, `抹除 ${account}`],
       blocked: ['This account cannot be erased now', '现在无法抹除此账号'],
       blockers: {
-        'owns-active-room': ['It owns an active room. Transfer or destroy the room:', '它拥有进行中的房间，请先转让或解散：'],
-        'renames-active-room': ['An active room would be renamed. Wait until the room is destroyed:', '进行中的房间会被改名，请等它解散：'],
-        'open-operation': ['A pending operation names it. Wait until the operation ends:', '有未完成的操作涉及它，请等操作结束：'],
-        'admin-account': ['It is the account that this service uses to call the vendor.', '它是本服务调用服务商时使用的账号。'],
+        'owns-active-room': [
+          'The account owns a live room. Transfer or destroy the room first:',
+          '此账号拥有直播中的房间，请先转让或解散：',
+        ],
+        'renames-active-room': [
+          'The erasure would rename a live room. Wait until the room is destroyed:',
+          '直播中的房间会被改名，请等它解散：',
+        ],
+        'open-operation': ['A pending operation involves this account. Wait until it finishes:', '有未完成的操作涉及它，请等操作结束：'],
+        'admin-account': ['This service uses the account to call the vendor.', '它是本服务调用服务商时使用的账号。'],
       },
       mentionCount: (count: number) => [
         `${pluralize(count, 'mention', 'mentions')} in other text`,
@@ -62,7 +69,7 @@ export const accountTexts = {
         `${pluralize(count, 'step', 'steps')} for the operator`,
         `运维人员还需完成的 ${formatNumber(count)} 个步骤（英文）`,
       ],
-      running: ['The erasure has started and will finish by itself.', '抹除已开始，将自动完成。'],
+      running: ['The erasure has started and will continue in the background.', '抹除已开始，将自动完成。'],
       title: ['Erase this account', '抹除此账号'],
       preview: (events: number, rooms: number) => [
         `This account appears in ${pluralize(events, 'event', 'events')} in ${pluralize(rooms, 'room', 'rooms')}. Erasing it cannot be undone.`,

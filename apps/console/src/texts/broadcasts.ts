@@ -1,7 +1,7 @@
 export const broadcastsTexts = {
   broadcasts: {
     period: ['Period', '时段'],
-    description: ['How long rooms were open, who owned them, and what they earned.', '房间开放了多久、房主是谁、收获了多少。'],
+    description: ['Open time, time on air, and gifts, by owner and by room.', '按房主和房间统计开放时长、在麦时长和礼物。'],
     periods: { day: ['Calendar day', '自然日'], week: ['Calendar week', '自然周'], month: ['Calendar month', '自然月'] },
     weekOf: (monday: string) => [`Week of ${monday}`, `${monday}起的一周`],
     hours: (count: number) => [`${count} h`, `${count} 小时`],
@@ -21,11 +21,16 @@ export const broadcastsTexts = {
       '开放时长是房间处于开放状态的时间，无人在麦时也计入。空房间要空闲 10 分钟至 24 小时后才会被服务商关闭。',
     ],
     statisticsNote: [
-      'Viewers counts entries into the room, so a viewer who returns is counted again. The vendor reports viewers, gifts, and likes when a broadcast ends. They count toward that day, and toward the account that owned the room longest.',
+      'Room entries are not unique viewers: a viewer who returns is counted again. The vendor reports room entries, gifts, and likes when a broadcast ends. They count toward that day, and toward the account that owned the room longest.',
       '观看人次按进入房间的次数计算，同一观众再次进入会重复计数。观看人次、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
     ],
     includesIdleTime: ['includes idle time', '含空闲时间'],
-    viewersHint: ['entries into the room', '按进入房间的次数计'],
+    exports: {
+      day: ['Export daily totals', '导出每日合计'],
+      owner: ['Export owner totals', '导出房主合计'],
+      room: ['Export room totals', '导出房间合计'],
+      broadcasts: ['Export broadcasts', '导出直播场次'],
+    },
     perDay: ['Open time per day', '每日开放时长'],
     day: ['Day', '日期'],
     duration: ['Open time', '开放时长'],
@@ -40,7 +45,7 @@ export const broadcastsTexts = {
       `counts toward ${owner ?? 'an unknown owner'}`,
       `计入${owner === null ? '未知房主' : ` ${owner}`}`,
     ],
-    countsTowardEndDay: ['counts toward the day it ended', '计入结束当天'],
+    countsTowardEndDay: ['counts toward its end date', '计入结束当天'],
     empty: ['No broadcasts in this period.', '此时段没有直播。'],
   },
 }

@@ -1,12 +1,12 @@
-import { formatNumber } from './format.js'
+import { formatNumber, pluralize } from './format.js'
 
 export const callbacksTexts = {
   callbacks: {
-    description: ['The vendor’s reports about rooms. The ledger is built from them.', '服务商对房间的上报，账本由此构成。'],
+    description: ['The notifications that the vendor sends when a room changes.', '房间发生变化时，服务商发来的通知。'],
     callback: ['Callback', '回调'],
     waiting: ['Waiting for the first callback', '正在等待第一个回调'],
     waitingDetail: [
-      'Callbacks appear here as they arrive. Configure this callback URL at the vendor:',
+      'Callbacks appear here as they arrive. Enter this callback URL in the vendor’s settings:',
       '回调到达后会显示在这里。请在服务商处配置此回调 URL：',
     ],
     missingDetail: [
@@ -18,8 +18,8 @@ export const callbacksTexts = {
     recent: (count: number) => [`Recent callbacks (${formatNumber(count)})`, `最近的回调（${formatNumber(count)} 个）`],
     lastHour: ['Last hour', '最近一小时'],
     recentCounts: (lastFiveMinutes: number, lastHour: number) => [
-      `${formatNumber(lastFiveMinutes)} in the last 5 minutes, ${formatNumber(lastHour)} in the last hour.`,
-      `最近 5 分钟 ${formatNumber(lastFiveMinutes)} 个，最近一小时 ${formatNumber(lastHour)} 个。`,
+      `${pluralize(lastHour, 'callback', 'callbacks')} in the last hour (${formatNumber(lastFiveMinutes)} in the last 5 minutes)`,
+      `最近一小时收到 ${formatNumber(lastHour)} 个回调（最近 5 分钟 ${formatNumber(lastFiveMinutes)} 个）`,
     ],
     minute: ['Minute', '分钟'],
     count: ['Callbacks', '回调数'],

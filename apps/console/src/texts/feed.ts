@@ -2,10 +2,7 @@ import { formatNumber, pluralize } from './format.js'
 
 export const feedTexts = {
   feed: {
-    description: [
-      'Events in the order in which they were recorded, as other programs receive them.',
-      '按记录顺序排列的事件，与其他程序收到的内容相同。',
-    ],
+    description: ['The event stream that your integrations receive.', '您的集成系统所接收的事件流。'],
     live: ['Recent events', '最近的事件'],
     pause: ['Pause', '暂停'],
     resume: ['Resume', '继续'],
@@ -30,10 +27,10 @@ export const feedTexts = {
     seekDetail: ['start, now, a cursor, or a time', 'start、now、游标或时间'],
     delete: ['Delete', '删除'],
     deleteDetail: (name: string) => [
-      `Delete ${name}? Any program that uses this consumer will get an error and must register again.`,
+      `Delete ${name}? Any client that uses this consumer will get an error and must register again.`,
       `删除 ${name}？使用它的程序会收到错误，需要重新登记。`,
     ],
-    snippets: ['Read the feed from a program', '用程序读取'],
+    snippets: ['Code examples', '代码示例'],
     snippetsDetail: [
       'These examples use the filters above and read the API key from the API_KEY environment variable.',
       '这些示例使用上方的筛选条件，并从环境变量 API_KEY 读取 API 密钥。',

@@ -2,12 +2,13 @@ import { formatNumber, pluralize } from './format.js'
 
 export const healthTexts = {
   health: {
-    description: ['The state of this service and of everything that it depends on.', '本服务及其所依赖组件的状态。'],
-    working: ['Working', '运行正常'],
-    notWorking: ['Not working', '无法工作'],
+    description: ['The status of this service and its dependencies.', '本服务及其所依赖组件的状态。'],
+    healthy: ['Healthy', '运行正常'],
+    running: ['Running', '正在运行'],
+    unhealthy: ['Unhealthy', '运行异常'],
     warningSeparator: [', but ', '，但'],
     fatalSeparator: [': ', '：'],
-    /** Each message completes the status headline, as in "Working, but callbacks are missing". */
+    /** Each message completes the status headline, as in "Running, but callbacks are missing". */
     problems: {
       store: ['the event store cannot be read or written', '存储无法读写'],
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
@@ -15,7 +16,7 @@ export const healthTexts = {
         `the vendor is not responding${cause ? ` (${cause})` : ''}`,
         `服务商没有响应${cause ? `（${cause}）` : ''}`,
       ],
-      drift: ['some rooms are missing at the vendor and need your decision', '有房间消失，需要您决定'],
+      drift: ['the vendor cannot find some rooms, and you need to review them', '有房间消失，需要您决定'],
       callbacks: ['callbacks are missing', '缺少回调'],
       webhook: (name: string, since: string | null) => [
         since ? `webhook ${name} has been failing since ${since}` : `webhook ${name} is failing`,
@@ -89,7 +90,7 @@ export const healthTexts = {
         `Yes, record ${pluralize(count, 'room', 'rooms')} as destroyed`,
         `是，将 ${formatNumber(count)} 个房间记录为已解散`,
       ],
-      discard: ['No, keep them active', '否，保持进行中'],
+      discard: ['No, keep them live', '否，保持直播中'],
     },
     recordingProgress: (done: number, count: number) => [
       `${done.toLocaleString('en')} of ${pluralize(count, 'room', 'rooms')} recorded as destroyed`,
@@ -98,8 +99,9 @@ export const healthTexts = {
   },
   production: {
     title: ['Production checklist', '生产环境检查清单'],
+    back: ['Back to Health', '返回运行状况'],
     remaining: (count: number) => [
-      count === 0 ? 'All checks passed' : `${formatNumber(count)} to do`,
+      count === 0 ? 'All checks passed' : `${pluralize(count, 'step', 'steps')} remaining`,
       count === 0 ? '所有检查均已通过' : `${formatNumber(count)} 项待办`,
     ],
     done: ['Done', '完成'],

@@ -1,7 +1,10 @@
 export const keysTexts = {
   keys: {
     description: ['The API keys that can call this service.', '可以调用本服务的 API 密钥。'],
-    testDetail: ['Find out whether the service accepts a credential, and if not, why.', '查看服务是否接受某个凭证；如不接受，原因是什么。'],
+    testDetail: [
+      'Check whether an API key or token is accepted, and see why if it is not.',
+      '查看服务是否接受某个凭证；如不接受，原因是什么。',
+    ],
     list: ['API keys', 'API 密钥'],
     empty: [
       'No API keys are configured. If OIDC is set up, users can still sign in with a company account.',
@@ -10,19 +13,19 @@ export const keysTexts = {
     id: ['Key name', '密钥名称'],
     scopes: ['Scopes', '权限'],
     mayActFor: ['Can act on behalf of others', '可代表他人'],
-    mayActForDetail: ['can identify the person behind a request with On-Behalf-Of', '可以注明调用背后的人（On-Behalf-Of）'],
+    mayActForDetail: ['Name the person behind a request in the On-Behalf-Of header', '可以注明调用背后的人（On-Behalf-Of）'],
     lastUsed: ['Last used', '最近使用'],
     generate: ['Generate a key', '生成密钥'],
     generateDetail: [
-      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, which the service reloads by itself. On the server, “room-ledger keys add” does all of this in one step.',
+      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, which the service reloads automatically. On the server, “room-ledger keys add” does all of this in one step.',
       '密钥在本浏览器中生成，交给程序使用。服务只得到其哈希值：请把这一行加入 API_KEYS_FILE，服务会自动重新加载。在服务器上，也可以用 room-ledger keys add 一步完成。',
     ],
     scopeDetails: {
-      'rooms:read': ['rooms, histories, operations', '房间、历史、操作'],
-      'rooms:command': ['create, edit, and destroy rooms', '创建、更改和解散房间'],
-      'events:read': ['the feed, webhooks', '事件流、Webhook'],
-      'audit:read': ['exports, proofs, the access log', '导出、证明、访问日志'],
-      admin: ['callbacks, health, keys', '回调、运行状况、密钥'],
+      'rooms:read': ['Read rooms, their history, and operations', '房间、历史、操作'],
+      'rooms:command': ['Create, edit, and destroy rooms', '创建、更改和解散房间'],
+      'events:read': ['Read the feed and manage webhooks', '事件流、Webhook'],
+      'audit:read': ['Read exports, proofs, and the access log', '导出、证明、访问日志'],
+      admin: ['Manage callbacks, health, and keys', '回调、运行状况、密钥'],
     },
     secret: ['Secret (shown only once)', '密钥（仅显示一次）'],
     entry: ['Line to add to API_KEYS_FILE', '加入 API_KEYS_FILE 的一行'],

@@ -2,13 +2,13 @@ export const onAirTexts = {
   onAir: {
     title: ['On air', '在麦记录'],
     description: [
-      'An account is on air while it holds a seat and is not reported offline. The vendor does not report whether audio or video was flowing.',
-      '账号占用麦位且未被上报为离线即为在麦。服务商不上报是否有音视频推流。',
+      'An account is on air while it has a seat and is online, even if it sends no audio or video.',
+      '账号占用麦位且在线即为在麦，无论是否有音视频推流。',
     ],
     time: ['Time on air', '在麦时长'],
     timeline: ['Accounts on air over time', '各时段在麦的账号'],
     uncertainNote: [
-      'In a hatched period, the account may have been on air. That time is not counted.',
+      'Stripes mark the periods in which an account may have been on air. That time is not counted.',
       '斜线时段内该账号可能在麦，这段时间不计入时长。',
     ],
     account: ['Account', '账号'],

@@ -12,13 +12,13 @@ export const operationsTexts = {
     transferBack: (owner: string) => [`Transfer back to ${owner}`, `交还给 ${owner}`],
     currentOwner: (room: string, owner: string) => [`The current owner of ${room} is ${owner}.`, `${room} 现在的房主是 ${owner}。`],
     accountPlaceholder: ['Account ID', '账号 ID'],
-    onBehalfOfPlaceholder: ['Optional: the person who asked for this change', '选填：提出此变更的人'],
+    onBehalfOfPlaceholder: ['Optional: who asked for this', '选填：提出此变更的人'],
     destroyDetail: ['Everyone will be removed from the room. This cannot be undone.', '房间内所有人都会被请出，且无法恢复。'],
     typeToConfirm: (id: string) => [`Type ${id} to confirm`, `输入 ${id} 以确认`],
     initialOwner: ['Owner (default: the admin account)', '房主（不填则为管理账号）'],
   },
   operations: {
-    description: ['Commands sent through this service, and what became of them.', '通过本服务发送的命令及其结果。'],
+    description: ['Commands sent to the vendor and their results.', '发送给服务商的命令及其结果。'],
     selected: ['Selected operation', '所选操作'],
     operation: ['Operation', '操作'],
     requested: ['Requested', '请求时间'],
@@ -46,10 +46,10 @@ export const operationsTexts = {
     /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
     causes: {
       'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
-      'not-as-requested': ['The vendor gave no clear response and did not apply the change.', '服务商没有明确响应，也没有执行变更。'],
+      'not-as-requested': ['The vendor’s response was unclear, and it did not apply the change.', '服务商没有明确响应，也没有执行变更。'],
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
-    unverified: (fields: readonly string[]) => [`Not verified: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
+    unverified: (fields: readonly string[]) => [`Could not verify: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
     emptyForRoom: ['No operations yet.', '还没有操作。'],
     requestedBy: ['Requested by', '请求者'],
     requestedSince: ['Requested since', '请求时间不早于'],

@@ -10,10 +10,9 @@ export const roomTexts = {
       '服务商上报后房间才会出现。在启用账本之前就存在的房间，由管理员向服务商核对后加入。',
     ],
     notYetKnown: ['This room was not yet known at that time', '当时尚不知道这个房间'],
-    notYetKnownDetail: [
-      'Its first event occurred after “At”, or was recorded after “Known at”. Choose a later time.',
-      '它的第一个事件发生在“时间点”之后，或记录在“记录截至”之后。请选择更晚的时间。',
-    ],
+    firstEventOccurred: (at: string) => [`Its first event occurred on ${at}.`, `它的第一个事件发生在 ${at}。`],
+    noEventsRecorded: ['None of its events had been recorded yet.', '当时还没有记录它的任何事件。'],
+    goToFirstEvent: ['Go to first event', '前往第一个事件'],
     destroyed: ['Destroyed', '解散时间'],
     destroyedPrefix: ['Destroyed', '解散于'],
     becameOwnerPrefix: ['Became owner', '接任时间：'],
@@ -21,7 +20,7 @@ export const roomTexts = {
     details: ['All properties', '全部属性'],
     currentState: ['Current state', '当前状态'],
     pastState: ['State at the selected time', '所选时间的状态'],
-    lastReported: ['Last heard from the vendor', '服务商最近上报'],
+    lastReported: ['Last vendor report', '服务商最近上报'],
     mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
     uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [
       `${field} changed ${after ? `between ${after} and ${by}` : `before ${by}`}, but the changes were not reported. It may have been ${candidates.join(', ')}, or another value.`,
@@ -37,10 +36,13 @@ export const roomTexts = {
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],
-    knownAtHint: ['“Known at” leaves out events that were recorded later.', '“记录截至”会排除在此之后才记录的事件。'],
+    pointInTimeHint: (zone: string) => [
+      `“At” shows the room at an earlier time. “Known at” hides events that were recorded later. Times are in ${zone}.`,
+      `“时间点”显示房间过去的状态，“记录截至”排除之后才记录的事件。时区：${zone}。`,
+    ],
     pastView: ['You are viewing this room at an earlier time', '您正在查看此房间过去的状态'],
     pastViewDetail: [
-      'The buttons and the list of operations still apply to the room as it is now.',
+      'Commands and the list of operations still apply to the room as it is now.',
       '上方的按钮和操作列表仍针对房间的当前状态。',
     ],
     now: ['Now', '现在'],
@@ -91,7 +93,7 @@ export const roomTexts = {
     earlierOwners: (count: number) => [pluralize(count, 'earlier owner', 'earlier owners'), `之前的 ${formatNumber(count)} 位房主`],
     showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
     gaps: (count: number) => [
-      `The owner trail has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
+      `The owner trail has ${pluralize(count, 'gap', 'gaps')}. The vendor did not report every owner change.`,
       `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
     ],
     start: ['Start', '开始'],
@@ -108,7 +110,7 @@ export const roomTexts = {
     inferredDetail: ['The next change names this account as the previous owner.', '下一次变更称此账号为前任房主。'],
     notReported: ['Not reported', '未上报'],
     recorded: ['recorded', '记录于'],
-    receiptTime: ['timestamp is the time of receipt', '以收到时间为准'],
+    receiptTime: ['time is when the callback arrived', '以收到时间为准'],
   },
   history: {
     title: ['History', '历史'],
@@ -118,7 +120,7 @@ export const roomTexts = {
     time: ['Time', '时间'],
     event: ['Event', '事件'],
     actor: ['Actor', '操作人'],
-    afterDestroy: ['After destruction', '解散之后'],
+    afterDestroy: ['After the room was destroyed', '解散之后'],
     superseded: ['(superseded by a newer value)', '（已被更新的值取代）'],
     unreportedOwner: (owner: string) => [
       `${owner} owned the room in between, but that change was not reported.`,

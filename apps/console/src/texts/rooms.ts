@@ -2,9 +2,9 @@ import { formatNumber, pluralize } from './format.js'
 
 export const roomsTexts = {
   rooms: {
-    description: ['Every room that the vendor has reported, live or ended.', '服务商上报过的所有房间，包括进行中和已解散的。'],
+    description: ['All live and destroyed rooms.', '所有直播中和已解散的房间。'],
     search: ['Search rooms', '搜索房间'],
-    statuses: { active: ['Active', '进行中'], destroyed: ['Destroyed', '已解散'] },
+    statuses: { active: ['Live', '直播中'], destroyed: ['Destroyed', '已解散'] },
     category: ['Category', '分类'],
     visibility: ['Visibility', '可见性'],
     hidden: ['Hidden', '不公开'],
@@ -14,7 +14,7 @@ export const roomsTexts = {
     broadcastNumber: ['Broadcasts', '开播次数'],
     created: ['Created', '创建时间'],
     updated: ['Updated', '更新时间'],
-    pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
+    pendingCount: (count: number) => [`${formatNumber(count)} pending`, `${formatNumber(count)} 个操作未完成`],
     flags: { gap: ['Gap', '缺口'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
     flagDetails: {
       gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
@@ -26,13 +26,17 @@ export const roomsTexts = {
       `${pluralize(count, 'room', 'rooms')}${hasMore ? ' loaded, scroll for more' : ''}`,
       `${formatNumber(count)} 个房间${hasMore ? '已加载，向下滚动加载更多' : ''}`,
     ],
-    refreshList: (count: number) => [`${formatNumber(count)} changed. Refresh list`, `${formatNumber(count)} 个有变化，刷新列表`],
+    refreshList: (count: number) => [
+      `Refresh (${pluralize(count, 'room', 'rooms')} changed)`,
+      `刷新（${formatNumber(count)} 个房间有变化）`,
+    ],
     indexBehind: ['The search index is catching up. This list may be out of date.', '搜索索引正在同步，列表可能不是最新的。'],
     empty: ['No rooms yet', '还没有房间'],
     emptyDetail: [
       'Rooms appear here when the vendor reports them. Check the Callbacks page to see whether callbacks are arriving.',
       '服务商上报后，房间会出现在这里。是否收到回调，请看“回调”页面。',
     ],
+    showAll: ['Show all rooms', '显示全部房间'],
     noMatch: ['No rooms match these filters', '没有符合条件的房间'],
   },
 }

@@ -2,7 +2,6 @@ export const webhooksTexts = {
   webhooks: {
     description: ['Send signed events to your own systems as they are recorded.', '在事件记录后，把带签名的事件发送到您自己的系统。'],
     empty: ['No webhooks yet.', '还没有 Webhook。'],
-    newWebhook: ['New webhook', '新建 Webhook'],
     create: ['Create webhook', '创建 Webhook'],
     createdTitle: ['Webhook', 'Webhook'],
     alreadyExists: ['This webhook already exists with the same settings.', '此 Webhook 已存在，且设置相同。'],
@@ -10,7 +9,6 @@ export const webhooksTexts = {
     from: ['Start from', '从何处开始'],
     batch: ['Events per delivery (1 to 500)', '每次投递的事件数（1 到 500）'],
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
-    state: ['State', '状态'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
     failing: ['Failing', '投递失败'],
     failingSince: ['Failing since', '开始失败的时间'],

@@ -17,7 +17,7 @@ import {
 
 /** Lists the webhooks and the delivery status of each. */
 export const WebhooksPage = () => {
-  const { layout, webhooks: texts, feed } = useUiStrings()
+  const { layout, webhooks: texts, feed, fields } = useUiStrings()
   const [isCreating, setCreating] = useState(false)
   const [managedName, setManagedName] = useState<string>()
   const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
@@ -33,12 +33,12 @@ export const WebhooksPage = () => {
         </>
       ),
     },
-    { title: texts.state, cell: (webhook) => <WebhookState webhook={webhook} /> },
+    { title: fields.status, cell: (webhook) => <WebhookState webhook={webhook} /> },
     { title: feed.lag, cell: ({ lag }) => (lag === null ? '–' : lag === 0 ? feed.upToDate : feed.behind(lag, lag >= 10_000)) },
     { title: texts.lastResponse, cell: ({ lastAnswers: [last] }) => (last ? <DeliveryAttemptResult attempt={last} /> : '–') },
     {
       title: feed.actions,
-      className: 'number',
+      className: 'number text self-evident',
       cell: ({ name }) => <Button label={texts.manage} onClick={() => setManagedName(name)} />,
     },
   ]
@@ -46,7 +46,7 @@ export const WebhooksPage = () => {
     <Page
       title={layout.webhooks}
       description={texts.description}
-      actions={<Button kind="main" icon={Plus} label={texts.newWebhook} onClick={() => setCreating(true)} />}
+      actions={<Button kind="main" icon={Plus} label={texts.create} onClick={() => setCreating(true)} />}
     >
       <QueryResult query={webhooks}>
         {({ items }) => (
@@ -133,7 +133,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
     )
   }
   return (
-    <Dialog title={texts.newWebhook} onClose={onClose}>
+    <Dialog title={texts.create} onClose={onClose}>
       <Form onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}>
         <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxLength={64} placeholder="warehouse" />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
