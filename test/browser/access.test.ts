@@ -37,7 +37,7 @@ needing(['chromium'], 'console access control', () => {
       const denied = recordDenials(page)
       expect(await links(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
       await page.getByRole('region', { name: 'Failed operations' }).waitFor()
-      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Live now', 'Failed operations'])
+      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Failed operations', 'Live now'])
       await page.getByRole('link', { name: 'Seen by few' }).click()
       await page.getByText('The owner is anna.').waitFor()
       await page.getByRole('region', { name: 'History' }).getByText('Room created').waitFor()

@@ -41,7 +41,7 @@ needing(['chromium'], 'the console after a restore', () => {
       await alert.getByRole('button', { name: 'Acknowledge restore' }).click()
       await page.getByLabel('Reason').fill('The disk failed')
       await getSubmitButton(page).click()
-      await page.getByText('Healthy', { exact: true }).waitFor()
+      await page.getByRole('banner').getByText('Healthy', { exact: true }).waitFor()
 
       await audit.signCheckpoint()
       await page.goto(`${world.url}/audit/integrity`)

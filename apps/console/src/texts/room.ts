@@ -94,7 +94,7 @@ export const roomTexts = {
     showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
     gaps: (count: number) => [
       `The owner trail has ${pluralize(count, 'gap', 'gaps')}. The vendor did not report every owner change.`,
-      `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
+      `${formatNumber(count)} 处缺口：服务商没有上报全部房主变更。`,
     ],
     start: ['Start', '开始'],
     end: ['End', '结束'],
