@@ -71,7 +71,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   await page.getByLabel('Date and time').fill(lookupTime)
   await page.getByRole('button', { name: 'Find' }).click()
   await page.getByText('The owner of room').first().waitFor()
-  await takeScreenshot('audit', 820)
+  await takeScreenshot('audit', 880)
 }
 
 await browser.close()

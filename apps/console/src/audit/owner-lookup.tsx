@@ -182,7 +182,7 @@ const EarlierKnowledge = ({ lookup: { owner, knownThen } }: LookupProps) => {
     return <p className="quiet small">{texts.recordedLater}</p>
   }
   return (
-    <Notice tone="warn" title={texts.correctedLater}>
+    <Notice tone="warn" title={texts.changedLater}>
       <Sentence text={texts.ownerKnownThen(markName(knownThen.owner))} />
     </Notice>
   )

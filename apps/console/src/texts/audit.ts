@@ -39,11 +39,8 @@ export const auditTexts = {
       'This owner was not yet known at that time. The evidence was recorded later.',
       '当时账本尚不知道这位房主，相关依据是之后才记录的。',
     ],
-    correctedLater: ['The ledger was corrected later', '账本后来有更正'],
-    ownerKnownThen: (owner: string) => [
-      `At that time, the ledger showed ${owner} as the owner. The change had not been recorded yet.`,
-      `当时账本显示的房主是 ${owner}，变更尚未记录。`,
-    ],
+    changedLater: ['Events that were recorded later changed this result', '之后记录的事件改变了此结果'],
+    ownerKnownThen: (owner: string) => [`At that time, the ledger showed ${owner} as the owner.`, `当时账本显示的房主是 ${owner}。`],
     download: {
       key: ['Download key', '下载公钥'],
       checkpoint: ['Download checkpoint', '下载检查点'],
