@@ -12,7 +12,7 @@ const auditKey = 'a-key-that-audits'
 const replacementKey = 'a-key-that-came-later'
 
 needing(['chromium'], 'console access control', () => {
-  describe('console access control', () => {
+  describe("the console's access control", () => {
     const setup = setUpBrowserAndService()
     const port = freePort()
     /** Restarts the service on the same port, so that open pages keep working. */
@@ -95,7 +95,7 @@ needing(['chromium'], 'console access control', () => {
       await page.close()
     })
 
-    it('keeps the current page and history when a key is revoked and the user signs in with another', async () => {
+    it('keeps the current page and browser history when a key is revoked and the user signs in with another key', async () => {
       const page = await open(readOnlyKey, '/rooms/seen?order=asc')
       await page.getByText('The owner is anna.').waitFor()
       await restartWith({ [replacementKey]: ['rooms:read'] })
@@ -110,7 +110,7 @@ needing(['chromium'], 'console access control', () => {
       await page.close()
     })
 
-    it('does not reuse a sign-in link after the user signs out', async () => {
+    it('does not sign the user back in from the sign-in link after they sign out', async () => {
       const page = await open(readOnlyKey)
       await page.getByRole('button', { name: /^Signed in as/ }).click()
       await page.getByRole('button', { name: 'Sign out' }).click()

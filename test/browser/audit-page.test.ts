@@ -146,7 +146,7 @@ needing(['chromium'], 'the Audit page', () => {
       await handover.waitFor()
     })
 
-    it('adds one review note to several anomalies and clears the inbox and the menu badge', async () => {
+    it('adds one review note to several anomalies, and then clears the inbox and the menu badge', async () => {
       const page = await openConsole(setup.browser, setup.world, '/rooms')
       await page.getByTitle(/^\d+ anomal(y|ies) to review$/).waitFor()
       await page.getByRole('link', { name: /to review$/ }).click()
@@ -165,7 +165,7 @@ needing(['chromium'], 'the Audit page', () => {
       )
     })
 
-    it('shows the same owner as the API and the printable report in 20 lookups, even when callbacks were lost or late', async () => {
+    it('shows the same owner as both the API and the printable report for 20 lookups, even if callbacks were lost or late', async () => {
       const { world } = setup
       const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
       await create('found').set('Prefer', 'wait=10').expect(200)

@@ -19,7 +19,7 @@ const secondsOf = async (table: Locator): Promise<number[]> => {
 const parseNumber = (text: string): number => Number(text.replace('–', '0').replaceAll(',', ''))
 
 needing(['chromium'], 'broadcasts and room lists in the console', () => {
-  describe('broadcasts and room lists in the console', () => {
+  describe('the console, when listing broadcasts and rooms', () => {
     const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {

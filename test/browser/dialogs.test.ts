@@ -6,7 +6,7 @@ import { stepsIn } from '../support/steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'console dialogs', () => {
-  describe('console dialogs', () => {
+  describe('a console dialog', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {
       await stepsIn(setup.world).create('asked').set('Prefer', 'wait=10').expect(200)
@@ -19,7 +19,7 @@ needing(['chromium'], 'console dialogs', () => {
         .and(page.getByLabel(name).or(button(page, name)))
         .waitFor()
 
-    it('focuses the first field on opening and returns the focus to the button on Escape', async () => {
+    it('focuses its first field when it opens, and returns the focus to the button when the user presses Escape', async () => {
       const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
       await button(page, 'Change owner').press('Enter')
       await expectFocus(page, 'New owner')

@@ -10,7 +10,7 @@ const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
 needing(['chromium'], 'a room with a long history', () => {
-  describe(`a room with ${entries} successive owners`, () => {
+  describe(`the page of a room with ${entries} successive owners`, () => {
     const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {

@@ -5,7 +5,7 @@ import { eventually } from '../support/world.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'missing rooms on the Health page', () => {
-  describe('missing rooms on the Health page', () => {
+  describe('the Health page, when rooms are missing at the vendor', () => {
     const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
     it('asks for confirmation before marking 60 missing rooms as destroyed, shows progress, and warns about missing callbacks', async () => {

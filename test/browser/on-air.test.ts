@@ -16,7 +16,7 @@ const readRows = async (table: Locator): Promise<string[][]> => {
 }
 
 needing(['chromium'], 'time on air in the console', () => {
-  describe('time on air in the console', () => {
+  describe('the console, when showing time on air', () => {
     const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
     let page: Page
     const open = (path: string) => page.goto(setup.world.url + path)
@@ -63,7 +63,7 @@ needing(['chromium'], 'time on air in the console', () => {
       await expect.poll(() => page.getByText('On air on').textContent()).toMatch(new RegExp(`UTC:${accounts}$`))
     })
 
-    it('shows time on air next to how long each room was open, and flags broadcasts with idle time', async () => {
+    it("shows time on air next to each room's open time, and flags broadcasts with idle time", async () => {
       await open(`/broadcasts?period=day&date=${day}`)
       const broadcasts = await readRows(page.getByRole('table', { name: 'Broadcasts' }))
       expect(broadcasts.map((row) => row.slice(3, 5))).toEqual([
@@ -95,7 +95,7 @@ needing(['chromium'], 'time on air in the console', () => {
       expect(await readFile(await download.path(), 'utf8')).toBe(`\uFEFF${text}`)
     })
 
-    it("shows a co-host's own time on the account page", async () => {
+    it("shows a co-host's time on air on their account page", async () => {
       await open('/accounts/ben')
       await page.getByRole('region', { name: 'Summary' }).getByText('Time on air18 min').waitFor()
     })

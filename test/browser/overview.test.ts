@@ -6,7 +6,7 @@ import { stepsIn } from '../support/steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'the overview, feed, and event pages', () => {
-  describe('the overview, feed, and event pages', () => {
+  describe('the console', () => {
     const setup = setUpBrowserAndService()
     const region = (page: Page, name: string) => page.getByRole('region', { name })
     beforeAll(async () => {
@@ -71,7 +71,7 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       expect(await summary.locator('strong').allTextContents()).toEqual(['all', 'anna', 'ben'])
     })
 
-    it('summarizes an event, links to its room and operation, and shows JSON on demand', async () => {
+    it('shows an event with a summary, links to its room and operation, and its JSON on request', async () => {
       const [event] = (await setup.world.api('get', '/v1/events?types=OwnerChanged')).body.events
       const page = await openConsole(setup.browser, setup.world, `/events/${event.id}`)
       await page.getByRole('heading', { name: 'Owner changed', level: 1 }).waitFor()

@@ -5,7 +5,7 @@ import { stepsIn } from '../support/steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'personal data in the console', () => {
-  describe('personal data in the console', () => {
+  describe('the console, when handling personal data', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {
       const { create, destroy } = stepsIn(setup.world)

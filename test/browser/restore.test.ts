@@ -15,7 +15,7 @@ needing(['chromium'], 'the console after a restore', () => {
     afterAll(() => rmSync(directory, { recursive: true, force: true }))
     const setup = setUpBrowserAndService(env, {}, 'sqlite')
 
-    it('reports that signing has stopped, lets an administrator acknowledge the restore, and then lists it', async () => {
+    it('reports that signing has stopped, lets an administrator acknowledge the restore, and then lists the restore', async () => {
       const { world, browser } = setup
       // The browser saves its checkpoint per origin, so the port must survive the restore.
       const samePort = { PORT: String(await freePort()) }

@@ -7,7 +7,7 @@ import { openConsole, setUpBrowserAndService } from './console.js'
 import { createKeyboardDriver, mouseDriver, type InputDriver } from './input-drivers.js'
 
 needing(['chromium'], 'room operations in the console', () => {
-  describe('room operations in the console', () => {
+  describe('the console, when managing rooms', () => {
     const setup = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '1000' })
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })

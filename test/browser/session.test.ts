@@ -6,7 +6,7 @@ import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
 needing(['chromium'], 'browser sessions', () => {
-  describe('browser sessions', () => {
+  describe('a browser session', () => {
     let browser: TestBrowser
     let world: World
     let issuer: Awaited<ReturnType<typeof startIssuer>>
@@ -54,7 +54,7 @@ needing(['chromium'], 'browser sessions', () => {
       expect(response.status()).toBe(403)
     })
 
-    it('opens the requested page with a session after a cross-site OIDC sign-in', async () => {
+    it('is created by a cross-site OIDC sign-in, which then opens the requested page', async () => {
       const page = await browser.open()
       await page.context().clearCookies()
       await page.goto(`${world.url}/session/oidc?to=/v1/rooms`)

@@ -3,7 +3,7 @@ import { needing } from '../support/needing.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'signing in to the console', () => {
-  describe('signing in to the console', () => {
+  describe("the console's sign-in flow", () => {
     const setup = setUpBrowserAndService()
 
     it('signs out, rejects a wrong key, and signs back in to the same page', async () => {

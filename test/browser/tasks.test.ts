@@ -24,7 +24,7 @@ const broadcast = (roomId: string, owner: string, begin: number, isLive = false)
 }
 
 needing(['chromium'], 'common console tasks', () => {
-  describe('common tasks, starting from the room list', () => {
+  describe('a user who starts from the room list', () => {
     const setup = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
     let page: Page
     let receiver: Awaited<ReturnType<typeof startReceiver>>
@@ -172,7 +172,7 @@ needing(['chromium'], 'common console tasks', () => {
       ],
     }
 
-    it.each(Object.entries(tasks))('takes the expected number of clicks and keystrokes to %s', async (name, [clicks, keys, perform]) => {
+    it.each(Object.entries(tasks))('needs the expected number of clicks and keystrokes to %s', async (name, [clicks, keys, perform]) => {
       await page.goto(`${setup.world.url}/rooms`)
       await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
       const driver = createTimedDriver(page)

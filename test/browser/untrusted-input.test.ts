@@ -29,7 +29,7 @@ const nameOf = (index: number) => `Room ${index + 10}`
 const evil = `"><img src="http://evil.example/" onerror="run()"><script>run()</script>`
 
 needing(['chromium'], 'untrusted input in the console', () => {
-  describe('untrusted input in the console', () => {
+  describe('the console, given untrusted input', () => {
     const setup = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '500', RECONCILE_RATE: '0' })
     beforeAll(async () => {
       const startedAt = Date.now() - 60_000

@@ -40,7 +40,7 @@ const alter = (text: string, change: (lines: string[]) => void): string => {
   return lines.slice(1).join('\n')
 }
 
-it("the verifier's Chinese messages use no placeholders that the English messages lack", () => {
+it("the verifier's Chinese messages use only placeholders that also appear in the English messages", () => {
   const unknown = Object.entries(chineseMessages).flatMap(([code, text]) =>
     (text.match(/\{\w+\}/g) ?? []).filter((value) => !englishMessages[code as keyof typeof englishMessages].includes(value)),
   )

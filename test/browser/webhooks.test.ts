@@ -7,7 +7,7 @@ import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, getSubmitButton, openConsole } from './console.js'
 
 needing(['chromium'], 'webhooks and status pages', () => {
-  describe('webhooks and status pages', () => {
+  describe('the console, on the webhook and status pages', () => {
     let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>

@@ -295,8 +295,9 @@ export const hasExactChangeTime = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
- * True if a reconciliation check found this change and recorded `value` as the previous value. For example, suppose that a check recorded a
- * change from Anna to Carla, and a late callback then reveals that Ben owned the room in between. If `value` is Ben, the result is false.
+ * True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
+ * For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
+ * between. If `value` is Ben, the result is false.
  */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))

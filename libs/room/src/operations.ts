@@ -117,8 +117,8 @@ export const evolveOperations = (operations: readonly Operation[], event: RoomEv
 }
 
 /**
- * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so each
- * operation skips the events that cannot affect its result.
+ * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so an operation
+ * is built from its own events alone whenever other events cannot affect its result.
  */
 export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
   let fullyFolded: readonly Operation[] | undefined

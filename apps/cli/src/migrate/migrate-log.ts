@@ -27,7 +27,7 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
     scanSource(sourceLog(), target.engine, advance),
   )
   await assertGapsAcknowledged(source, gaps)
-  // A source without any of the ledger's streams is not a ledger. It can therefore be copied into a store that already contains one.
+  // A non-empty source without any of the ledger's streams is not a ledger, so it can be copied into a store that already contains one.
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
   // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])

@@ -52,7 +52,7 @@ export const serve = async (): Promise<void> => {
 
 /**
  * Starts the service. If no vendor is configured, also starts a sandbox, which the service uses in place of the real vendor. The vendor
- * counts as configured if any `LIVE_*` setting other than a limit is set.
+ * counts as configured if any `LIVE_*` setting is set, except for the settings that also apply to the sandbox (see `listVendorVariables`).
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()

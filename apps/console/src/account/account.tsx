@@ -3,7 +3,7 @@ import { flattenPages } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { BroadcastsTable } from '../broadcasts/broadcasts-table.js'
 import {
-  FigureNotes,
+  StatisticsFootnotes,
   KeyFigures,
   Quantity,
   TotalsDownload,
@@ -52,7 +52,7 @@ export const AccountPage = () => {
       <OwnedRooms account={account} />
       <BroadcastsTable title={texts.ownedInPeriod} selection={selection} />
       <TotalsSection by="room" title={periodName} selection={selection} />
-      <FigureNotes />
+      <StatisticsFootnotes />
       <PersonalData account={account} />
       {hasScope('audit:read') && <AccountEvents account={account} />}
     </Page>

@@ -10,7 +10,7 @@ type Erasure = Schemas['ErasureAnswer']
 type MentionPolicy = Schemas['ErasureBody']['mentions']
 
 const fetchDryRun = async (account: string, mentions: MentionPolicy): Promise<Erasure> => {
-  // A dry run requires a reason but does not record it.
+  // The API requires a reason even for a dry run, but does not record it.
   const { data, error } = await apiClient.POST('/v1/erasures', {
     params: { query: { dryRun: true } },
     body: { account, mentions, reason: '–' },

@@ -6,8 +6,8 @@ import type { StreamMessage, SubscribeMessage } from './shared-stream-worker.js'
 import { createEventStream, type StreamListener } from './event-stream.js'
 
 /**
- * Detects whether other console tabs are open, in browsers that support shared workers. The console uses the shared worker only if
- * there are other tabs, because the browser shows the page as loading while the worker runs.
+ * Detects whether other console tabs are open. It is undefined if the browser does not support shared workers. A single tab avoids the
+ * shared worker, because the browser shows the page as loading for as long as the worker runs.
  */
 const tabChannel = 'SharedWorker' in globalThis ? new BroadcastChannel('room-ledger windows') : undefined
 let isOnlyTab = true
@@ -100,8 +100,8 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<StreamListe
 const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '/v1/operations/{operationId}']
 
 /**
- * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. The query for a single
- * operation has no room ID in its key, so all such queries match too.
+ * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. It also matches every query
+ * for a single operation, because those queries have no room ID in their keys.
  *
  * The page's other queries have the room's log position in their keys, so they refetch when the position changes.
  */

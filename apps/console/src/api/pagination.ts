@@ -29,7 +29,7 @@ export const paginationOptions = {
 } as const
 
 /**
- * Pagination options for a query whose key includes an event log position, so the key changes with each new event. The old result
+ * Pagination options for a query whose key changes with each new event, because the key includes an event log position. The old result
  * stays visible while the new result loads, and is then evicted from the cache.
  */
 export const livePaginationOptions = { ...paginationOptions, placeholderData: keepPreviousData, gcTime: 10_000 } as const

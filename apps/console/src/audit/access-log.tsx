@@ -17,7 +17,10 @@ const options = { ...paginationOptions, getNextPageParam: (page: Page | string) 
 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
-/** Lists who read audit data and who acted as an administrator. The list loads only on request, because viewing it is also logged. */
+/**
+ * Lists who read audit data and who acted as an administrator. The list loads only when the user asks for it, because viewing it adds an
+ * entry to the access log.
+ */
 export const AccessLogPage = () => {
   const { audit: texts, fields, downloadCsv } = useUiStrings()
   const [query, setQuery] = useState<Readonly<Record<string, string>>>()

@@ -35,7 +35,7 @@ export const IntegrityAlert = () => {
 }
 
 /**
- * If a backup restore explains why the ledger no longer matches this browser's saved checkpoint, shows who acknowledged the restore.
+ * Shows who acknowledged a backup restore, if that restore explains why the ledger no longer matches the checkpoint saved in this browser.
  * The user can then choose to trust the current checkpoint.
  */
 const RestoreSinceLastVisit = () => {

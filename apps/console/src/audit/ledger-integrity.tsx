@@ -8,7 +8,10 @@ import { AuditLayout } from './audit-layout.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
 import { RestoreList } from './restores.js'
 
-/** Shows whether the ledger's history has been altered since the last visit, and offers the files for verifying exports offline. */
+/**
+ * Shows whether the ledger's history has been altered since the last visit, and links to the files that are needed to verify exports
+ * offline.
+ */
 export const IntegrityPage = () => {
   const texts = useUiStrings().audit
   const isSigningStopped = useReadiness()?.signingProblem !== undefined

@@ -8,7 +8,7 @@ import { BroadcastsTable } from './broadcasts-table.js'
 import {
   computeGrandTotal,
   KeyFigures,
-  FigureNotes,
+  StatisticsFootnotes,
   TotalsDownload,
   TotalsSection,
   TotalsTable,
@@ -64,7 +64,7 @@ export const BroadcastsPage = () => {
       {/* The key discards the previous grouping's rows, which would otherwise appear under the new title while it loads. */}
       <TotalsSection key={by} by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
       <BroadcastsTable title={layout.broadcasts} selection={selection} />
-      <FigureNotes />
+      <StatisticsFootnotes />
     </Page>
   )
 }

@@ -11,8 +11,8 @@ export interface Period {
   /** The start of the period, in RFC 3339 format. */
   readonly from: string
   /**
-   * The end of the period, in RFC 3339 format. It is capped at the current time, so that all totals on a page use the same duration for a
-   * broadcast that is still live.
+   * The end of the period, in RFC 3339 format. It is capped at the current time, so that a broadcast that is still live has the same
+   * duration in every total on the page.
    */
   readonly to: string
   readonly today: string
@@ -31,7 +31,10 @@ const dayMs = 24 * 3_600_000
 /** Adds days to a date such as `2026-03-29`. */
 export const addDays = (date: string, days: number): string => new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10)
 
-/** For each period type (day, week, or month), a function that takes a date and returns its period's first day and length in days. */
+/**
+ * Maps each period type (day, week, or month) to a function that finds the period containing a date. The function returns the period's
+ * first day and its length in days.
+ */
 const spans = new Map<string, (date: string) => readonly [first: string, days: number]>(
   Object.entries({
     day: (date) => [date, 1],
@@ -47,8 +50,11 @@ const spans = new Map<string, (date: string) => readonly [first: string, days: n
 const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
 
 /**
- * Derives the period from the query string. `from` and `to` give the first and last day. Without them, `period` (day, week, or
- * month) selects the period that contains `date` (default: today). `period=7d` is the last 7 days, and the fallback is the last 30 days.
+ * Derives the period from the query string.
+ * - `from` and `to` give the first and last day. They take precedence over `period`.
+ * - A `period` of day, week, or month selects the period that contains `date`, which defaults to today.
+ * - `period=7d` selects the last 7 days.
+ * - Otherwise, the period is the last 30 days.
  */
 const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
   const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)

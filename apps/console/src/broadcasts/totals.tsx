@@ -29,7 +29,9 @@ interface TotalsDownloadProps {
   readonly selection: BroadcastFilter
 }
 
-/** A link that downloads the broadcast totals as CSV. The totals grouped by owner and day serve as the pay statement. */
+/**
+ * A link that downloads the broadcast totals as CSV. If the totals are grouped by owner and day, the link is labeled as a pay statement.
+ */
 export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
   const texts = useUiStrings().broadcasts
   const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
@@ -203,7 +205,7 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
 }
 
 /** Footnotes that explain how the durations and the vendor's statistics are measured. */
-export const FigureNotes = () => {
+export const StatisticsFootnotes = () => {
   const texts = useUiStrings().broadcasts
   return (
     <p className="quiet small">

@@ -3,7 +3,7 @@ import { ArrowDownToLine } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
-import { Button, Copyable, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
+import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -63,7 +63,7 @@ const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt } }: { readon
 
 const CallbackUrl = ({ address }: Pick<Report, 'address'>) => (
   <span className="row">
-    <Copyable text={address} />
+    <CopyableText text={address} />
   </span>
 )
 

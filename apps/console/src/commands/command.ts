@@ -63,8 +63,8 @@ const sendCommand = async (
 }
 
 /**
- * Fetches the failed operation that an error response refers to, so that one command rejected by the vendor does not abort a batch.
- * Rethrows the error if there is no such operation.
+ * Fetches the rejected operation that an error response refers to, or rethrows the error if it refers to none. This lets a batch continue
+ * when the vendor rejects one of its commands.
  */
 const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
   const { operationId } = toProblem(error)
@@ -102,7 +102,7 @@ export const useSendCommands = (onSent: (operations: readonly Operation[]) => vo
   })
 }
 
-/** Returns the room's operations that were started in this tab, so that their progress stays visible after they finish. */
+/** Returns the room's operations that were started in this tab. They are remembered so that they stay visible after they finish. */
 export const useStartedOperations = (roomId: string): readonly Operation[] => {
   const { data = [] } = useQuery({
     queryKey: startedOperationsKey,

@@ -9,7 +9,7 @@ export interface Bar {
 
 const maxLabels = 3
 
-/** Rounds a value up to a round, even number for the top of the axis, so that the axis midpoint is also a whole number. */
+/** Rounds a value up for use as the axis maximum. The result is even, so that the midpoint of the axis is a whole number too. */
 const roundUpAxis = (value: number): number => {
   const step = Math.max(2, 10 ** Math.floor(Math.log10(Math.max(1, value))))
   return Math.max(step, Math.ceil(value / step) * step)

@@ -24,7 +24,7 @@ export const DateField = ({ label, value, max, edge = 'first', onChange }: DateF
   const texts = useUiStrings().timeInput
   const calendarInput = useRef<HTMLInputElement>(null)
   const errorId = useId()
-  /** The text being edited, and the `value` prop that it belongs to. The draft is discarded when that prop changes. */
+  /** The text that the user is editing, and the `value` prop at the time of the edit. The draft is discarded when the prop changes. */
   const [draft, setDraft] = useState<{ readonly text: string; readonly value: string; readonly isInvalid?: boolean }>()
   if (draft && draft.value !== value) {
     setDraft(undefined)
@@ -40,7 +40,8 @@ export const DateField = ({ label, value, max, edge = 'first', onChange }: DateF
       onChange(allowedDate)
     }
   }
-  // A half-typed date such as `2026-03-2` is valid too, so typed text takes effect only on Enter or when the focus leaves the field.
+  // Typed text takes effect only when the user presses Enter or leaves the field, because a half-typed date such as `2026-03-2` is also a
+  // valid date.
   const edit = ({ target, nativeEvent }: ChangeEvent<HTMLInputElement>) => {
     const { inputType = '', data, isComposing } = nativeEvent as InputEvent
     const isKeystroke = isComposing || data?.length === 1 || inputType.startsWith('delete')

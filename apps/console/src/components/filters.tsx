@@ -42,7 +42,8 @@ export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterPr
   const { zone } = usePreferences()
   const value = search[name] ?? ''
   const [input, setInput] = useState(value)
-  // An incomplete date yields no filter. The value is memoized, because a relative time would otherwise change on every render.
+  // An incomplete date does not filter anything. The value is memoized, because a relative time such as `3 min ago` would otherwise resolve
+  // to a new value on every render.
   const filterValue = useMemo(() => (type === 'time' ? (parseTypedTime(input, zone) ?? '') : input.trim()), [type, input, zone])
   const [lastValue, setLastValue] = useState(value)
   if (lastValue !== value) {

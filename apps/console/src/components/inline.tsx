@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
-import { Copyable } from './page.js'
+import { CopyableText } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
 
@@ -118,6 +118,6 @@ export const DescriptionItem = ({ name, value, note }: DescriptionItemProps) =>
 export const SecretValue = ({ secret }: { readonly secret: string }) => (
   <>
     <h3>{useUiStrings().keys.secret}</h3>
-    <Copyable text={secret} />
+    <CopyableText text={secret} />
   </>
 )

@@ -213,7 +213,7 @@ export const CopyButton = ({ text, label }: { readonly text: string; readonly la
 }
 
 /** Shows an ID or a URL with a copy button. */
-export const Copyable = ({ text }: { readonly text: string }) => (
+export const CopyableText = ({ text }: { readonly text: string }) => (
   <span className="copyable">
     <code>{text}</code>
     <CopyButton text={text} />

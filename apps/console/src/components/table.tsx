@@ -33,7 +33,7 @@ interface TableProps<Row> {
   readonly hasMore?: boolean
   /** Called when the last rows scroll into view. */
   readonly onEnd?: (() => void) | undefined
-  /** The typical row height on a wide screen, in pixels. A row of a different height shifts the rows below it when it renders. */
+  /** The typical row height on a wide screen, in pixels. If a row turns out to have a different height, the rows below it shift. */
   readonly rowHeight?: number
   /** The sort order that the API uses by default. */
   readonly sort?: string
@@ -111,7 +111,7 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const visibleRows = virtualizer.getVirtualItems()
   const last = visibleRows.at(-1)
   const isShort = rows.length <= maxRowsWithoutVirtualization
-  // A short table counts as scrolled to the end, so a search with few matches keeps loading more pages.
+  // A short table counts as scrolled to the end, so more pages keep loading while a search has only a few matches.
   const isAtEnd = isShort || (last !== undefined && last.index >= rows.length - 20)
   useEffect(() => {
     if (isAtEnd) {

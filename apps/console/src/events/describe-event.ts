@@ -45,7 +45,7 @@ export const fromFeedEvent = ({ type, data, authtype, authid, origin, operationi
   }
 }
 
-/** The vendor often repeats every room property in an update. A summary names the properties only if there are at most this many. */
+/** The vendor often repeats every room property in an update. A summary lists the properties by name only up to this number. */
 const maxNamedFields = 3
 
 /** Returns functions that describe an event's type, actor, and content. Display the descriptions with `Sentence`. */

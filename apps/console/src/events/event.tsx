@@ -3,7 +3,7 @@ import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../components/inline.js'
-import { Copyable, Page, QueryResult, Section } from '../components/page.js'
+import { CopyableText, Page, QueryResult, Section } from '../components/page.js'
 import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
@@ -22,7 +22,7 @@ export const EventPage = () => {
   const { getTitle } = useEventDescriptions()
   const query = useStoredEvent(eventId)
   return (
-    <Page title={query.data ? getTitle(query.data.content.type) : texts.event} description={<Copyable text={eventId} />}>
+    <Page title={query.data ? getTitle(query.data.content.type) : texts.event} description={<CopyableText text={eventId} />}>
       <QueryResult query={query}>{(event) => <EventDetails event={event} />}</QueryResult>
     </Page>
   )

@@ -17,8 +17,8 @@ import { AnomaliesStat, CallbacksStat, Stat } from './stats.js'
 
 const rowsPerList = 5
 /**
- * The maximum count shown on the overview. Higher counts appear as "99+". This limit must differ from the page size of the paginated
- * lists. Otherwise, the two queries would share a cache entry, although their data has different shapes.
+ * The maximum count shown on the overview. Higher counts appear as "99+". This limit must differ from the page size of the paginated lists.
+ * Otherwise, a count query and a list query would share a cache entry, although their data has different shapes.
  */
 const countLimit = 99
 const weekMs = 7 * 24 * 3_600_000

@@ -60,7 +60,7 @@ const keyOf = ({ key }: Group): string => key
 
 interface HistoryTableProps {
   readonly entries: readonly HistoryEntry[]
-  /** Maps an event ID to the previous owner that the event names, if that owner is not known from any other event. */
+  /** Maps an event's ID to the previous owner named in that event. It includes only the owners that are not known from any other event. */
   readonly inferredOwners: ReadonlyMap<string, string>
   readonly hasMore: boolean
   readonly onEnd: () => void
@@ -167,7 +167,10 @@ const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefine
 const groupByOperation = (entries: readonly HistoryEntry[]): readonly Group[] =>
   [...Map.groupBy(entries, ({ operationId, eventId }) => operationId ?? eventId)].map(([key, entries]) => ({ key, entries }))
 
-/** Picks the entry to display for a group: its room event if it has one, or else the command request and its latest outcome. */
+/**
+ * Picks the entry to display for a group. This is the group's room event if there is one. Otherwise, it is the command request, which is
+ * returned together with its latest outcome.
+ */
 const summarizeGroup = ({ entries }: Group): { readonly main: HistoryEntry; readonly outcome: HistoryEntry | undefined } => {
   const fact = findMainFact(entries)
   if (fact) {

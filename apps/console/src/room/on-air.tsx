@@ -102,7 +102,9 @@ const toSpans = (period: OnAirPeriod, now: number): readonly TimelineSpan[] => {
 
 interface OnAirTimelineProps {
   readonly periods: readonly OnAirPeriod[]
-  /** The broadcast's owners. The timeline covers their time too, so that it shows when the room was open with nobody on air. */
+  /**
+   * The broadcast's owners. The timeline includes their ownership periods, so that it shows when the room was open but nobody was on air.
+   */
   readonly owners: readonly Owner[]
   /** When the periods were fetched, in Unix milliseconds. */
   readonly fetchedAt: number

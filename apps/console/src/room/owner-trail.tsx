@@ -81,8 +81,8 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
   const [isExpanded, setExpanded] = useState(false)
   const isPrinting = useIsPrinting()
   const isTruncated = owners.length > initialRowCount && !isExpanded && !isPrinting
-  // One event can produce two rows: an inferred owner, followed by the owner that the event reports. If that event also reveals a gap,
-  // show the gap on the inferred row, because the missing change happened before it.
+  // One event can produce two rows: an inferred owner, followed by the owner that the event reports. If that event also reveals a gap, show
+  // the gap on the inferred owner's row, because the unreported change happened before that owner took over.
   const getEventIds = (link: Owner['link']) => new Set(owners.filter((owner) => owner.link === link).map(({ eventId }) => eventId))
   const [gapEventIds, inferredEventIds] = [getEventIds('gap'), getEventIds('inferred')]
   const followsGap = ({ link, eventId }: Owner): boolean =>

@@ -5,7 +5,7 @@ import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
+import { CopyableText, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './shared.js'
@@ -34,7 +34,7 @@ export const RoomPage = () => {
   return (
     <Page
       title={data?.info.roomName || roomId}
-      description={<Copyable text={roomId} />}
+      description={<CopyableText text={roomId} />}
       actions={
         data ? (
           <RoomActions room={data} onChecked={setReconcileMessage} />

@@ -14,8 +14,8 @@ const indexDelayMs = 400
 const noRoomIds: ReadonlySet<string> = new Set()
 
 /**
- * Returns the rooms that match the filters, kept up to date by the feed. `changed` counts the rooms that may need to move,
- * appear, or disappear. Those changes wait until `update` is called, so that rows never shift under the pointer.
+ * Returns the rooms that match the filters, kept up to date by the feed. `changed` counts the rooms that may need to be added to the list,
+ * removed from it, or moved within it. These changes are applied only when `update` is called, so that rows never shift under the pointer.
  */
 export const useRooms = (search: SearchParams) => {
   const query = { ...search, limit: 100 } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>

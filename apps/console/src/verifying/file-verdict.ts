@@ -12,8 +12,8 @@ export interface VerificationTrustOptions {
 }
 
 /**
- * The result of verifying a file. `verified` and `not-verified` include the verdict. In the other cases, verification could not
- * run, and a single sentence explains why.
+ * The result of verifying a file. If the status is `verified` or `not-verified`, the result includes the verdict. With any other status,
+ * verification could not run, and a single sentence explains why.
  */
 export type FileVerdict =
   | { readonly is: 'verified' | 'not-verified'; readonly verdict: ExportVerdict; readonly sentences: readonly VerifierMessage[] }

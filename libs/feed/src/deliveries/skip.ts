@@ -21,8 +21,8 @@ interface SkipOptions {
 }
 
 /**
- * A skip is rejected if more than this many other streams have undelivered events that precede the skipped event. Each of those streams
- * needs its own stored cursor, so that its events are still delivered.
+ * A skip is rejected if it would create a backlog for more than this many other streams. A stream gets a backlog if it has undelivered
+ * events that precede the skipped event. Each backlog needs its own stored cursor, so that its events are still delivered.
  */
 export const maxPendingStreamsWhenSkipping = 200
 

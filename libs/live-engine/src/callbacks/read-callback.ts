@@ -177,8 +177,8 @@ const readOnAirCallback = (
   const callback = toEvidence()
   const { id } = computeCallbackIds({ sdkAppId, command, roomId, body: content, callback })
   const onAir = { type: 'SeatsChanged', data: { roomId, seats: change }, ...details, id, callback } as const
-  // A callback is forwarded if it is stored together with its HTTP request. The `SeatsChanged` event already includes the request, so omit
-  // it from the second stored copy. Otherwise, the callback would be forwarded twice.
+  // A callback is forwarded only if it is stored together with its HTTP request. The `SeatsChanged` event already includes the request,
+  // so omit it from the second stored copy. Otherwise, the callback would be forwarded twice.
   return isKept
     ? { kind: 'kept', command, callback: toEvidence({ ...raw, request: undefined }), onAir }
     : { kind: 'ignored', command, onAir }

@@ -53,7 +53,7 @@ export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent):
   const descriptor = openSync(getLastPositionFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
     writeSync(descriptor, serializeHead(head), 0, 'latin1')
-    // Only a new file needs an fsync, because later writes never change its size.
+    // Sync once on opening, in case the file is new. Later writes need no fsync, because they never change the file's size.
     fsyncSync(descriptor)
   } catch (error) {
     closeSync(descriptor)
