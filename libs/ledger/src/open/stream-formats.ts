@@ -15,7 +15,7 @@ import {
   quarantinePrefix,
 } from '../streams.js'
 
-const { arrayOf, findInvalidField, isBoolean, isNumber, isObject, isString, isText, isTime, objectWith, oneOf, optional } = fieldChecks
+const { arrayOf, findInvalidField, isBoolean, isNumber, isObject, isString, isText, isTime, objectWith, optional } = fieldChecks
 
 /** Returns why the ledger cannot have written the event, or undefined if the event is valid. The reason never includes event content. */
 export type EventValidator = (event: RecordedEvent) => string | undefined
@@ -95,6 +95,9 @@ const consumerProgress = unaudited({
 
 const isVerifierKey: fieldChecks.Check = (value) => typeof value === 'string' && parseNoteVerifier(value).ok
 
+/** When an earlier release erased an account named `accept` or `discard`, it also replaced the decision with the account's alias. */
+const isDriftDecision: fieldChecks.Check = (value) => typeof value === 'string' && /^(accept|discard|erased:\d+)$/.test(value)
+
 /** The validator for each stream. A name that ends in `-` is a prefix. */
 export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
   Object.entries({
@@ -128,7 +131,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     imports: unaudited({ CallbacksImported: {} }),
     drift: unaudited({
       DriftHeld: { missing: isNumber, looked: isNumber, roomIds: arrayOf(isString) },
-      DriftDecided: { decision: oneOf('accept', 'discard'), by: requester },
+      DriftDecided: { decision: isDriftDecision, by: requester },
       DriftResumed: {},
     }),
     'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
