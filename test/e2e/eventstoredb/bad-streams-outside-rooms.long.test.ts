@@ -145,6 +145,16 @@ describe("the service, when the streams that are not room streams contain other 
       expect((await server.get('/v1/quarantine')).items).toMatchObject([{ command: 'Live.CallbackAfterCreateRoom' }])
     }))
 
+  it.each(['erasures', 'erasuresOfHotel'])('exports at an earlier checkpoint after another program appends to %s', async (stream) => {
+    await server.create(`before-${stream}`)
+    await verifyExportOf(server.world)
+    const [{ size }] = (await server.get('/v1/audit/checkpoints')).items
+
+    await appendForeignEvents(server.admin, { [stream]: ['ErasureRequested'] })
+
+    expect(await verifyExportOf(server.world, `?size=${size}`)).toMatchObject({ ok: true })
+  })
+
   it('erases only the requested account', async () => {
     await recordEndedLife('erasable', 'xyzzy')
     await recordEndedLife('untouched', 'anna')
