@@ -220,7 +220,7 @@ components:
     RoomCreated:
       name: room-ledger.RoomCreated
       title: RoomCreated
-      summary: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
+      summary: A room was created. This starts a new life, which lasts until the room is destroyed. Room IDs can be reused.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -542,7 +542,7 @@ components:
         schemas` generates the published schemas from this definition.'
     RoomCreatedEvent:
       title: RoomCreatedEvent
-      description: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
+      description: A room was created. This starts a new life, which lasts until the room is destroyed. Room IDs can be reused.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -760,7 +760,7 @@ components:
               $ref: '#/components/schemas/PresenceChanged'
     RoomCreated:
       title: RoomCreated
-      description: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
+      description: A room was created. This starts a new life, which lasts until the room is destroyed. Room IDs can be reused.
       type: object
       properties:
         roomId:

@@ -93,7 +93,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
       await page.close()
     })
 
-    it('logs an owner change with the documented EventSource example', async () => {
+    it('delivers an owner change to the documented EventSource example', async () => {
       const page = await browser.open()
       const logged: unknown[] = []
       page.on(

@@ -69,7 +69,7 @@ interface RequestData {
 /** An event that the vendor reported, either in a callback or in response to a reconciliation check. */
 export type Fact =
   | {
-      /** A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction). */
+      /** A room was created. This starts a new life, which lasts until the room is destroyed. Room IDs can be reused. */
       readonly type: 'RoomCreated'
       readonly data: { readonly roomId: string; readonly owner?: string; readonly info: RoomInfo }
     }
@@ -209,8 +209,8 @@ export interface CallbackEvidence {
   /** The body of the callback, or an empty string if the body was erased. */
   readonly body: string
   /**
-   * The callback's `RoomId`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and
-   * skip the callback.
+   * The callback's `RoomId`, which is kept so that a later import can recognize and skip the callback. Set only for a callback whose body
+   * was erased and that produced no room event.
    */
   readonly roomId?: string
   /**

@@ -114,7 +114,7 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
   const missedChanges = isSuperseded || !life ? [] : findMissedChanges(life, observation, concurrentFacts)
   const hasNewInformation =
     missedChanges.length > 0 || needsReconciliation(state) || (exists && (!life || revealsUnknownValue(life, observation)))
-  // If the reconciliation check found nothing new, store it only when an operation is waiting for the result.
+  // If the reconciliation check found nothing new, store the observation only when an operation is waiting for the result.
   if (operationId === undefined && (isSuperseded || !hasNewInformation)) {
     return []
   }

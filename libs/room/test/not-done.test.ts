@@ -73,7 +73,7 @@ describe('verifying that the vendor carried out an operation', () => {
     },
   )
 
-  it('leaves an operation pending if reconciliation contradicts it but the vendor never accepted it', () => {
+  it('keeps an operation pending if the vendor never accepted it, even when reconciliation does not show the change', () => {
     const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
     expect(foldOperation([before!, request!, recordedCheck(observed(true, 'anna'))])).toMatchObject({
       status: 'requested',

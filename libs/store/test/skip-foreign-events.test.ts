@@ -20,15 +20,18 @@ const createStream = async (foreignMask: number) => {
 const createEveryStream = () => Promise.all(Array.from({ length: 2 ** streamLength }, (_, mask) => createStream(mask)))
 
 describe('a stream with foreign events', () => {
-  it.each(['forwards', 'backwards'] as const)('is read %s without them, and they do not count toward the limit', async (direction) => {
-    for (const { store, ownRevisions } of await createEveryStream()) {
-      const expected = direction === 'forwards' ? ownRevisions : ownRevisions.toReversed()
-      for (const limit of [1, 2, 3, Infinity]) {
-        const events = await collect(withoutForeignEvents(store).readStream('s', { direction, ...(limit < Infinity && { limit }) }))
-        expect(events.map(({ revision }) => revision)).toEqual(expected.slice(0, limit))
+  it.each(['forwards', 'backwards'] as const)(
+    'returns only our own events when read %s, and counts only those toward the limit',
+    async (direction) => {
+      for (const { store, ownRevisions } of await createEveryStream()) {
+        const expected = direction === 'forwards' ? ownRevisions : ownRevisions.toReversed()
+        for (const limit of [1, 2, 3, Infinity]) {
+          const events = await collect(withoutForeignEvents(store).readStream('s', { direction, ...(limit < Infinity && { limit }) }))
+          expect(events.map(({ revision }) => revision)).toEqual(expected.slice(0, limit))
+        }
       }
-    }
-  })
+    },
+  )
 
   it('can still be searched with a binary search', async () => {
     for (const { store, revisions, ownRevisions } of await createEveryStream()) {

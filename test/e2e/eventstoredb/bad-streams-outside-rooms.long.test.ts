@@ -29,7 +29,7 @@ const appendForeignEvents = async (admin: EventStoreDBClient, typesByStream: Rec
 
 const startupStreams = { ledger: ['LedgerBegun'], auditKeys: ['AuditKeyAdopted'], projectionDeployments: ['TurnTaken'] }
 
-describe("the service, when the streams that are not room streams contain other programs' events", () => {
+describe("the service, when non-room streams contain other programs' events", () => {
   let server: SharedServer
   beforeAll(async () => {
     const settings = { DELIVERY_ALLOW: '127.0.0.1', LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0', AUDIT_CHECKPOINT_INTERVAL_MS: '200' }

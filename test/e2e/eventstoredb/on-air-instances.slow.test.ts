@@ -18,7 +18,7 @@ describe('on-air recording on two instances', () => {
     await first.close()
   })
 
-  it('records a member callback that is buffered on one instance when the late seat callback reaches the other instance', async () => {
+  it('records a buffered member callback after the other instance receives a delayed seat callback', async () => {
     await sendCallbacks(first, createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben'], minute(9)))
     await sendCallbacks(second, seatsBody('late', { 1: 'ben' }, minute(2)))
 

@@ -35,7 +35,7 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
   }
   if (existsSync(settings.dataDir) && realpathSync(directory).startsWith(realpathSync(settings.dataDir) + sep)) {
     printError(
-      'Warning: the backup is inside DATA_DIR. Move it out, because it would be lost with the ledger, and erasures do not reach it.',
+      'Warning: the backup is inside DATA_DIR. Move it elsewhere, so that it is not lost along with the ledger. Erasures do not remove data from backups.',
     )
   }
 }

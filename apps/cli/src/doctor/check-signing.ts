@@ -38,7 +38,13 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
   const findings = sink ? [sink.finding] : []
   const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
   if (problem !== undefined) {
-    return [...findings, createErrorFinding('audit log', `${problem}. The service does not sign checkpoints. ${acknowledgeRestoreHint}`)]
+    return [
+      ...findings,
+      createErrorFinding(
+        'audit log',
+        `${problem}. The service will not sign checkpoints until this is resolved. ${acknowledgeRestoreHint}`,
+      ),
+    ]
   }
   return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
 }

@@ -1,4 +1,4 @@
-export const broadcastsTexts = {
+export const broadcastsPageTexts = {
   broadcasts: {
     period: ['Period', '时段'],
     description: ['Open time, time on air, and gifts, by owner and by room.', '按房主和房间统计开放时长、在麦时长和礼物。'],

@@ -1,6 +1,6 @@
 import { formatNumber, pluralize } from './format.js'
 
-export const callbacksTexts = {
+export const callbacksPageTexts = {
   callbacks: {
     description: ['The notifications that the vendor sends when a room changes.', '房间发生变化时，服务商发来的通知。'],
     callback: ['Callback', '回调'],

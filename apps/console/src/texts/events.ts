@@ -1,4 +1,4 @@
-export const eventsTexts = {
+export const eventsPageTexts = {
   eventTypes: {
     RoomCreated: ['Room created', '房间已创建'],
     RoomUpdated: ['Room updated', '房间已更新'],

@@ -1,4 +1,4 @@
-export const keysTexts = {
+export const keysPageTexts = {
   keys: {
     description: ['The API keys that can call this service.', '可以调用本服务的 API 密钥。'],
     testDetail: [

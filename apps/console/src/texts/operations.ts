@@ -1,4 +1,4 @@
-export const operationsTexts = {
+export const operationsPageTexts = {
   commands: {
     unchanged: ['There are no changes to save', '没有需要保存的改动'],
     conflict: ['The room changed while you were editing', '房间在您编辑期间发生了变化'],

@@ -1,6 +1,6 @@
 import { formatNumber, pluralize } from './format.js'
 
-export const roomsTexts = {
+export const roomsPageTexts = {
   rooms: {
     description: ['All live and destroyed rooms.', '所有直播中和已解散的房间。'],
     search: ['Search rooms', '搜索房间'],

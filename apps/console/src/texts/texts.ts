@@ -1,38 +1,38 @@
 import { accountTexts } from './account.js'
 import { auditTexts } from './audit.js'
-import { broadcastsTexts } from './broadcasts.js'
-import { callbacksTexts } from './callbacks.js'
+import { broadcastsPageTexts } from './broadcasts.js'
+import { callbacksPageTexts } from './callbacks.js'
 import { commonTexts } from './common.js'
-import { eventsTexts } from './events.js'
+import { eventsPageTexts } from './events.js'
 import { feedTexts } from './feed.js'
 import { healthTexts } from './health.js'
-import { keysTexts } from './keys.js'
+import { keysPageTexts } from './keys.js'
 import { layoutTexts } from './layout.js'
 import { onAirTexts } from './on-air.js'
-import { operationsTexts } from './operations.js'
+import { operationsPageTexts } from './operations.js'
 import { overviewTexts } from './overview.js'
 import { roomTexts } from './room.js'
-import { roomsTexts } from './rooms.js'
-import { webhooksTexts } from './webhooks.js'
+import { roomsPageTexts } from './rooms.js'
+import { webhooksPageTexts } from './webhooks.js'
 
 /** All of the console's UI strings, each as an [English, Chinese] pair. Each page has its own file. */
 const translations = {
   ...accountTexts,
   ...auditTexts,
-  ...broadcastsTexts,
-  ...callbacksTexts,
+  ...broadcastsPageTexts,
+  ...callbacksPageTexts,
   ...commonTexts,
-  ...eventsTexts,
+  ...eventsPageTexts,
   ...feedTexts,
   ...healthTexts,
-  ...keysTexts,
+  ...keysPageTexts,
   ...layoutTexts,
   ...onAirTexts,
-  ...operationsTexts,
+  ...operationsPageTexts,
   ...overviewTexts,
   ...roomTexts,
-  ...roomsTexts,
-  ...webhooksTexts,
+  ...roomsPageTexts,
+  ...webhooksPageTexts,
 }
 
 /** The type of the UI strings for one language. Each [English, Chinese] pair becomes a single value. */

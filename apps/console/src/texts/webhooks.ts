@@ -1,4 +1,4 @@
-export const webhooksTexts = {
+export const webhooksPageTexts = {
   webhooks: {
     description: ['Send signed events to your own systems as they are recorded.', '在事件记录后，把带签名的事件发送到您自己的系统。'],
     empty: ['No webhooks yet.', '还没有 Webhook。'],

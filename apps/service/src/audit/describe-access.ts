@@ -26,7 +26,7 @@ const erasedPlaceholder = '[unknown]'
 /** Matches parameter names that look like secrets. Their values are redacted, because the access log is permanent. */
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
-/** Describes a request for the access log, with a bounded size and without secrets. */
+/** Builds the access log entry for a request. The entry has a bounded size and contains no secrets. */
 export const describeAccess = ({ method, url, routeOptions, query, headers }: AuthenticatedRequest): AccessDescription => {
   const bearerToken = /^Bearer +(\S+)/i.exec(headers.authorization ?? '')?.[1]
   const isSecret = (name: string, value: string): boolean =>

@@ -75,7 +75,7 @@ export interface components {
     EventDataByType: {
       /**
        * RoomCreated
-       * @description A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
+       * @description A room was created. This starts a new life, which lasts until the room is destroyed. Room IDs can be reused.
        */
       RoomCreated: {
         roomId: string

@@ -1468,7 +1468,7 @@ export interface components {
       decision: 'accept' | 'discard'
       /**
        * Format: date-time
-       * @description The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold. Unix milliseconds are also accepted.
+       * @description Identifies the hold by its `hold.since` value from `GET /v1/drift`. The request is rejected if that hold is no longer current. If omitted, the current hold is used. Unix milliseconds are also accepted.
        */
       since?: string
     }
@@ -2193,7 +2193,7 @@ export interface components {
       contentSha256?: string
       /** @description The body of the callback, or an empty string if the body was erased. */
       body: string
-      /** @description The callback's `RoomId`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and skip the callback. */
+      /** @description The callback's `RoomId`, which is kept so that a later import can recognize and skip the callback. Set only for a callback whose body was erased and that produced no room event. */
       roomId?: string
       /** @description The callback's `EventTime`. Set only if the callback produced no room event and its body was erased. It lets a later import recognize and skip the callback. */
       eventTime?: string
@@ -4046,7 +4046,7 @@ export interface operations {
   listRooms: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4297,7 +4297,7 @@ export interface operations {
   getRoom: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
@@ -4769,7 +4769,7 @@ export interface operations {
   getRoomHistory: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4863,7 +4863,7 @@ export interface operations {
   getRoomOwners: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -4939,7 +4939,7 @@ export interface operations {
   listRoomOperations: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5025,7 +5025,7 @@ export interface operations {
   listOperations: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5108,7 +5108,7 @@ export interface operations {
   getOperation: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
       }
       header?: {
@@ -5178,7 +5178,7 @@ export interface operations {
   listOwnerships: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -5711,7 +5711,7 @@ export interface operations {
   listQuarantine: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -7361,15 +7361,15 @@ export interface operations {
   listBroadcasts: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         from?: string
-        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7467,11 +7467,11 @@ export interface operations {
   sumBroadcasts: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
-        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         from?: string
-        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds, or a date, which is interpreted in the time zone `zone`. */
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7552,7 +7552,7 @@ export interface operations {
   listOnAir: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
@@ -8345,7 +8345,7 @@ export interface operations {
   listAnomalies: {
     parameters: {
       query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
         minPosition?: string
         /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number

@@ -36,7 +36,7 @@ export const listManualErasureSteps = async ({ consumers, webhooks, keepsOrigina
   }
   for (const reader of unnotifiedReaders) {
     instructions.push(
-      `The ${reader} is not notified of the erasure, because it does not subscribe to SubjectErased events. Delete its copies of the data manually.`,
+      `The ${reader} will not be notified of the erasure, because it does not subscribe to SubjectErased events. Delete its copies of the data manually.`,
     )
   }
   return instructions

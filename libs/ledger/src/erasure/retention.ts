@@ -22,8 +22,8 @@ interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDe
   readonly days: number
   /**
    * Which data to remove. `rooms` (the default) removes only rooms that were destroyed before the cutoff and not created again. `all` also
-   * removes the expired broadcasts of room IDs that are still in use, and expired callbacks that were quarantined or stored because of
-   * `LIVE_CALLBACK_KEEP`.
+   * removes expired broadcasts whose room ID is still in use, expired quarantined callbacks, and expired callbacks whose command is listed
+   * in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>

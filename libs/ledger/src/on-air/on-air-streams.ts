@@ -9,7 +9,7 @@ const maxCachedItems = 300_000
 
 /** The state needed to decide which seat and presence events to record. It is built from the room's earlier seat and presence events. */
 export interface OnAirState {
-  /** The `SeatsChanged` events by ID, without their callbacks. */
+  /** The `SeatsChanged` events, keyed by ID. The stored callback bodies are omitted. */
   readonly seatEvents: Map<string, OnAirEvent>
   /** The accounts that have ever held a seat. */
   readonly seatHolders: Set<string>

@@ -57,7 +57,7 @@ export const openStore = async (
     projections: (projectionsLogger) => {
       const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
       const embedded = createEmbeddedProjections(store, projectionDefinitions)
-      // The server's projections still show the original content of rewritten events, so rooms with such events are projected in process.
+      // EventStoreDB's projections still show the original content of rewritten events, so compute the projections of those rooms locally.
       const isOutdated = (stream: string): boolean => rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)
       const readEmitted: Projections['readEmitted'] = (stream, options) =>
         (isOutdated(stream) ? embedded : serverProjections).readEmitted(stream, options)

@@ -28,11 +28,11 @@ export interface GuardRoutesOptions {
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
   readonly onIdentified?: (() => Promise<void>) | undefined
   /**
-   * Records requests to routes that require one of `scopes`. `record` is awaited after `onIdentified`, and receives the 403 problem if the
-   * request is denied.
+   * Logs requests to routes that require one of `scopes`. The guard awaits `record` after `onIdentified`, and passes it the 403 problem if
+   * the request is denied.
    *
-   * If `record` sets `request.recordResponse`, that function is awaited before the response is sent. Code that bypasses Fastify to send a
-   * response must call `request.recordResponse` itself.
+   * To log the response too, `record` can set the hook `request.recordResponse`, which the guard awaits before the response is sent. Code
+   * that bypasses Fastify to send a response must call that hook itself.
    */
   readonly accessLog?: {
     readonly scopes: readonly Scope[]

@@ -53,7 +53,7 @@ export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
     {
       type: String,
       format: 'date-time',
-      description: `${description} Also accepts Unix milliseconds, or a date, which is interpreted in the time zone \`zone\`.`,
+      description: `${description} Also accepts Unix milliseconds or a date. Dates use the time zone in the \`zone\` parameter.`,
     },
     IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
     Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) => {

@@ -6,7 +6,7 @@ export const defaultPageSize = 50
 export class MinPositionDto {
   @OptionalString(
     400,
-    'A `position` from an earlier response. The request waits up to 5 s until the result includes the write at that position.',
+    'A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible.',
   )
   minPosition?: string
 }

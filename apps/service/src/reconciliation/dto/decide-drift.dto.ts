@@ -14,7 +14,7 @@ export class ResolveMassDeletionHoldDto {
   decision: MassDeletionDecision
 
   @OptionalTime(
-    'The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold.',
+    'Identifies the hold by its `hold.since` value from `GET /v1/drift`. The request is rejected if that hold is no longer current. If omitted, the current hold is used.',
   )
   since?: string
 }

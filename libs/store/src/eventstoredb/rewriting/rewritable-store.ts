@@ -57,7 +57,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
         } else {
           logger?.warn(
             { stream: overlayStream, problem: 'foreign-events', revision: event.revision, position: String(event.position) },
-            `Stream ${overlayStream} contains an event that the ledger did not write. It is skipped`,
+            `Stream ${overlayStream} contains an event that the ledger did not write. Skipping the event`,
           )
         }
         overlayRevision = event.revision
