@@ -8,9 +8,13 @@ import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
 import { casesOf, isAll } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
-import type { RoomIndex } from '#index'
+import type { BroadcastTotals, RoomIndex } from '#index'
 import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
-import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
+import {
+  SummarizeBroadcastsHandler,
+  SummarizeBroadcastsQuery,
+  type BroadcastSummaryOptions,
+} from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
 import { readConsistencyStub } from './always-consistent.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
 
@@ -53,6 +57,15 @@ const queries = fc.record({
 })
 
 const onAirEvents = arbitraryOnAirEvents(fc.integer({ min: -10, max: 200 }).map((step) => start + (step * hour) / 4))
+
+const readAllPages = async (handler: SummarizeBroadcastsHandler, options: BroadcastSummaryOptions): Promise<readonly BroadcastTotals[]> => {
+  const page = await handler.execute(new SummarizeBroadcastsQuery(options))
+  if (!('items' in page)) {
+    throw new Error(`The query was rejected: ${JSON.stringify(page)}`)
+  }
+  const laterItems = page.nextCursor === null ? [] : await readAllPages(handler, { ...options, cursor: Number(page.nextCursor) })
+  return [...page.items, ...laterItems]
+}
 
 /** The 2,000 random cases are divided among several tests, so that each test stays far below the timeout on a busy machine. */
 const parts = [1, 2, 3, 4, 5, 6, 7, 8]
@@ -105,12 +118,9 @@ describe('the broadcast summary', () => {
               ...(owner && { owner }),
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }
-            const result = await handler.execute(new SummarizeBroadcastsQuery(options as SummarizeBroadcastsQuery['options']))
+            const items = await readAllPages(handler, options as BroadcastSummaryOptions)
             const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + maxVendorClockLeadMs), now, owner, minSeconds })
-            expect({ options, items: 'items' in result && result.items.toSorted(byKey) }).toEqual({
-              options,
-              items: expected.toSorted(byKey),
-            })
+            expect({ options, items: items.toSorted(byKey) }).toEqual({ options, items: expected.toSorted(byKey) })
           }
         },
       ),

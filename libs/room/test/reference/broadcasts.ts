@@ -173,7 +173,7 @@ export const referenceTotals = (
   for (const row of rows) {
     const begun = Date.parse(row.startedAt ?? row.startedWithin!.by)
     const over = row.endedAt ?? row.endedWithin?.after
-    const ended = row.status === 'live' ? now : Math.max(begun, over ? Date.parse(over) : begun)
+    const ended = Math.max(begun, row.status === 'live' ? now : over ? Date.parse(over) : begun)
     if (minSeconds > 0 && ended - begun < minSeconds * 1000) {
       continue
     }
