@@ -129,7 +129,8 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   expect(erasedEvents).toHaveLength(subjectEvents.length)
   for (const { data, metadata } of events) {
     const values = listValues([data, { account: metadata.actor.id }, JSON.parse(metadata.callback!.body || '{}')])
-    const roomId = values.find(([field]) => field === 'roomId' || field === 'RoomId')?.[1]
+    // The dry run lists a room under the ID that it had before the erasure renamed it.
+    const roomId = values.find(([field]) => field === 'roomId' || field === 'RoomId')?.[1].replace('erased:1', account)
     for (const [field, text] of values) {
       if (/account$|^(owner|from|to)$/i.test(field)) {
         expect(text).not.toBe(account)
