@@ -126,7 +126,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
           owners.map(({ account, since, seconds }) => (
             <span key={`${since} ${account}`} className="line">
               <OwnerLink account={account} />
-              {owners.length > 1 && seconds !== null && <span className="quiet small"> {duration(seconds)}</span>}
+              {owners.length > 1 && seconds !== null && <span className="quiet small owner-duration"> {duration(seconds)}</span>}
             </span>
           ))
         ),

@@ -35,7 +35,7 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
         {hasScope('rooms:read') && <GlobalSearch />}
         {isSandbox && (
           <Badge tone="warn" title={texts.sandboxDetail}>
-            SANDBOX
+            {texts.sandbox}
           </Badge>
         )}
         <HealthIndicator />

@@ -25,6 +25,7 @@ export const layoutTexts = {
       rooms === 0 ? '账号' : `账号，现有 ${formatNumber(rooms)} 个房间`,
     ],
     noResults: ['No results', '没有结果'],
+    sandbox: ['SANDBOX', '沙箱'],
     sandboxDetail: [
       'The service is connected to a simulated vendor. All rooms are sample data.',
       '服务连接的是模拟服务商，所有房间均为示例数据。',
