@@ -42,14 +42,14 @@ const addAccountRows = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQue
   }
 }
 
-/** Adds the time during which at least one account was on air. */
+/** Adds the time during which at least one account was on air. A period without any certain time does not create a row. */
 const addBroadcastOnAirTime = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   const { columns, onAirOf } = broadcasts
   if (query.owner !== undefined && !getOwnerPeriods(broadcasts, broadcast).some(({ account }) => account === query.owner)) {
     return
   }
   const intervals = onAirOf(broadcast).map(({ from, to }) => ({ from, to: getEndOrNow(from, to, query.now) }))
-  for (const interval of mergeIntervals(intervals)) {
+  for (const interval of mergeIntervals(intervals.filter(({ from, to }) => from < to))) {
     forEachTimeBucket(query, interval, (bucket, since, until) => {
       const row = table.useRow(bucket, columns.room[broadcast]!, columns.leader[broadcast]!)
       table.add(row, totalsFieldOffsets.onAirMs, until - since)

@@ -194,7 +194,7 @@ export const referenceTotals = (
     }
 
     // An account's overlaps count once across all rooms. Otherwise, overlaps count once within each broadcast.
-    const onAir = byOwner ? row.onAir?.filter(isWanted) : open.some(isWanted) ? row.onAir : []
+    const onAir = byOwner ? row.onAir?.filter(isWanted) : open.some(isWanted) ? row.onAir?.filter(({ since, until }) => since < until) : []
     for (const piece of (onAir ?? []).flatMap(splitSpan)) {
       const { onAir: spans } = groupOf(row, piece.account, piece.since)
       const scope = byOwner ? 'all rooms' : row
