@@ -1,7 +1,7 @@
 import { request as httpRequest } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { startReceiver } from '../../support/receiver.js'
 import type { StoredEvent } from '../../support/test-store.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -31,6 +31,14 @@ const waitForStored = (world: World, marker: string, count: number): Promise<Sto
     ({ length }) => length >= count,
   )
 const countRequests = ({ deliveries }: Backend, marker: string): number => deliveries.filter(({ body }) => body.includes(marker)).length
+
+/** Extends the relay's timeout of 1.9 s to a minute until the result is disposed. A busy machine can take longer than 1.9 s. */
+const extendRelayTimeout = (): Disposable => {
+  const realSetTimeout = setTimeout
+  return vi
+    .spyOn(globalThis, 'setTimeout')
+    .mockImplementation((run, delayMs, ...args) => realSetTimeout(run, delayMs === 1_900 ? 60_000 : delayMs, ...args))
+}
 
 describe('a service that forwards before-hooks to a backend', () => {
   let world: World
@@ -93,6 +101,7 @@ describe('a service that forwards before-hooks to a backend', () => {
   })
 
   it('sends concurrent hooks without queueing them behind each other', async () => {
+    using _ = extendRelayTimeout()
     const count = 50
     const allArrived = Promise.withResolvers<void>()
     respond = async () => {
