@@ -178,11 +178,12 @@ export const referenceTotals = (
       continue
     }
     const stretches = row.owners
-      .map(({ account, since, until }) => ({
-        account,
-        since: since ? Date.parse(since) : begun,
-        until: until ? Date.parse(until) : ended,
-      }))
+      .map((period) => {
+        const since = period.since ? Date.parse(period.since) : begun
+        // The current owner of a live broadcast is an owner even if the ownership is dated after `now`.
+        const openEnd = row.status === 'live' ? Math.max(since, ended) : ended
+        return { account: period.account, since, until: period.until ? Date.parse(period.until) : openEnd }
+      })
       // Drop empty periods that have no known owner.
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const whole = [{ account: null, since: begun, until: ended }]
