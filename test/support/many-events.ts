@@ -50,8 +50,10 @@ const recordSampleEvents = async (directory: string): Promise<readonly RecordedE
   const url = `sqlite:${join(sampleDirectory, 'room-ledger.db')}`
   const service = await startService({ ...settingsFor(sampleDirectory), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
   const vendor = createCallbackClient(service.url, 1)
+  // The room ID is derived from the start time, and both samples must be about the same room.
+  const startedAt = Date.now()
   for (let n = 0; n < 2; n += 1) {
-    await vendor.send(buildLoadCallback(1, n, Date.now()).body)
+    await vendor.send(buildLoadCallback(1, n, startedAt).body)
   }
   await vendor.close()
   await service.stop()
