@@ -107,16 +107,21 @@ describe('the room index, when following the event log', () => {
 
   it('aborts a failed subscription before it opens the next one, and counts the failures', async () => {
     const memory = createMemoryStore()
-    const signals: (AbortSignal | undefined)[] = []
+    const steps: string[] = []
     const store: EventStore = {
       ...memory,
-      follow: (options) => (signals.push(options?.signal), memory.follow(options)),
+      follow: (options) => {
+        steps.push('subscribe')
+        // Use a listener. Without one, a signal from `AbortSignal.any` can miss an abort whose source has been garbage collected.
+        options?.signal?.addEventListener('abort', () => steps.push('abort'))
+        return memory.follow(options)
+      },
       last: () => Promise.reject(new Error('the line broke')),
     }
     await recordRoom(store, 'r1')
     const roomIndex = await startTestIndex(store)
-    await eventually(() => signals.length >= 3)
-    expect(signals.slice(0, 2).map((signal) => signal?.aborted)).toEqual([true, true])
+    await eventually(() => steps.length >= 5)
+    expect(steps.slice(0, 5)).toEqual(['subscribe', 'abort', 'subscribe', 'abort', 'subscribe'])
     expect(roomIndex.status().caughtUp).toBe(false)
     expect(roomIndex.failures()).toBeGreaterThanOrEqual(2)
   })
