@@ -5,6 +5,7 @@ import {
   getSaltPrefix,
   loadCursorCipher,
   readEventAt,
+  readFirstOwnEvent,
   withoutForeignEvents,
   type EventStore,
   type RecordedEvent,
@@ -160,7 +161,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     const { recordedAt } = cursor
     // A legacy cursor has no time to search by. If there has been an erasure, replay the whole feed to guarantee at-least-once delivery.
     if (recordedAt === undefined) {
-      const [erasure] = await Array.fromAsync(withoutForeignEvents(store).readStream('erasures', { limit: 1 }))
+      const erasure = await readFirstOwnEvent(store, 'erasures')
       return erasure && feedStart
     }
     const after = await getMarkerPosition(await findMarkerBefore(recordedAt))

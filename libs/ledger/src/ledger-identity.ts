@@ -1,4 +1,4 @@
-import { createNonRoomEvent, ledgerStreamName, appendPastForeignEvents, withoutForeignEvents, type EventLog, type EventStore } from '#store'
+import { createNonRoomEvent, ledgerStreamName, appendPastForeignEvents, readFirstOwnEvent, type EventLog, type EventStore } from '#store'
 import { merkleTreeStreams } from './streams.js'
 
 interface LedgerIdentity {
@@ -12,8 +12,9 @@ interface LedgerIdentity {
  * @throws StoreUnavailableError
  */
 export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentity | undefined> => {
-  for await (const { data } of withoutForeignEvents(store).readStream(ledgerStreamName, { limit: 1 })) {
-    return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
+  const firstEvent = await readFirstOwnEvent(store, ledgerStreamName)
+  if (firstEvent) {
+    return { sdkAppId: Number(firstEvent.data['sdkAppId']), isSandbox: firstEvent.data['isSandbox'] === true }
   }
   for await (const { metadata, foreign } of store.readAll({ prefixes: merkleTreeStreams })) {
     if (foreign !== undefined) {

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createSecretKey, hash } from 'node:crypto'
 import { tryParseJson } from '#formats'
 import type { EventLog } from './event-store.js'
-import { withoutForeignEvents } from './skip-foreign-events.js'
+import { readFirstOwnEvent } from './skip-foreign-events.js'
 
 /** Encrypts cursors and other strings that clients send back to the service but must not be able to read. */
 export interface CursorCipher {
@@ -91,10 +91,7 @@ let currentCipher: CursorCipher | undefined
  * @throws StoreUnavailableError
  */
 export const loadCursorCipher = async (store: EventLog): Promise<CursorCipher> => {
-  let secret = ''
-  for await (const { id } of withoutForeignEvents(store).readStream(ledgerStreamName, { limit: 1 })) {
-    secret = id
-  }
+  const secret = (await readFirstOwnEvent(store, ledgerStreamName))?.id ?? ''
   currentCipher = ciphersBySecret.get(secret) ?? createCursorCipher(secret)
   ciphersBySecret.set(secret, currentCipher)
   return currentCipher

@@ -8,7 +8,13 @@ export { createDeduplicatingAppender, type DeduplicatingAppender } from './appen
 export { assertAppendable, checkAppend, chunkForAppend } from './append-rules.js'
 export { createNonRoomEvent } from './non-room-event.js'
 export { markForeignEvents } from './mark-foreign-events.js'
-export { appendPastForeignEvents, isForeignEvent, withoutForeignEvents } from './skip-foreign-events.js'
+export {
+  appendPastForeignEvents,
+  isForeignEvent,
+  readFirstOwnEvent,
+  readLastOwnEvent,
+  withoutForeignEvents,
+} from './skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'

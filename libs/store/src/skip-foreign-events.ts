@@ -13,6 +13,14 @@ export const withoutForeignEvents = (store: StreamReader): StreamReader => ({
   readStream: (stream, options = {}) => readOwnEvents(store, stream, options),
 })
 
+/** Returns the first event that the ledger itself wrote to the stream, or undefined if there is none. */
+export const readFirstOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
+  (await Array.fromAsync(readOwnEvents(store, stream, { limit: 1 })))[0]
+
+/** Returns the last event that the ledger itself wrote to the stream, or undefined if there is none. */
+export const readLastOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
+  (await Array.fromAsync(readOwnEvents(store, stream, { direction: 'backwards', limit: 1 })))[0]
+
 async function* readOwnEvents(store: StreamReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
   const step = options.direction === 'backwards' ? -1 : 1
   let remaining = options.limit ?? Infinity

@@ -1,4 +1,4 @@
-import { bisectStream, withoutForeignEvents, type EventLog, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, readLastOwnEvent, withoutForeignEvents, type EventLog, type EventStore, type RecordedEvent } from '#store'
 import { appendAuditRecord } from '../audit-records.js'
 
 export const checkpointStreamName = 'auditCheckpoints'
@@ -19,7 +19,7 @@ export interface SignedCheckpoint {
 
 /** @throws StoreUnavailableError */
 export const readLastCheckpoint = async (store: Pick<EventLog, 'readStream'>): Promise<SignedCheckpoint | undefined> => {
-  const [event] = await Array.fromAsync(withoutForeignEvents(store).readStream(checkpointStreamName, { direction: 'backwards', limit: 1 }))
+  const event = await readLastOwnEvent(store, checkpointStreamName)
   return event && toCheckpoint(event)
 }
 

@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { withoutForeignEvents, type EventStore, type RecordedEvent } from '#store'
+import { readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallbackEvidence } from '../erasure/rules/stored-callback.js'
 import { callbackStreams, erasuresStream } from '../streams.js'
@@ -100,8 +100,7 @@ export const createErasedCallbackFinder = (store: EventStore) => {
   const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
 
   return async (callbacks: readonly ParsedCallback[]): Promise<ReadonlySet<ParsedCallback>> => {
-    const erasureRecords = await Array.fromAsync(withoutForeignEvents(store).readStream(erasuresStream, { limit: 1 }))
-    if (erasureRecords.length === 0) {
+    if (!(await readFirstOwnEvent(store, erasuresStream))) {
       return new Set()
     }
     await store.syncRewrites?.()

@@ -1,5 +1,5 @@
 import { PeriodicTask } from '#async'
-import { createNonRoomEvent, withoutForeignEvents, type EventStore } from '#store'
+import { createNonRoomEvent, readLastOwnEvent, type EventStore } from '#store'
 
 const importStream = 'imports'
 /** An import is considered finished when no line has been imported for this long. */
@@ -41,10 +41,11 @@ export const createImportTracker = (store: EventStore, now: () => string) => {
     },
     /** @throws StoreUnavailableError */
     isImporting: async (): Promise<boolean> => {
-      for await (const { metadata } of withoutForeignEvents(store).readStream(importStream, { direction: 'backwards', limit: 1 })) {
-        return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < idleTimeoutMs + heartbeatIntervalMs
+      const event = await readLastOwnEvent(store, importStream)
+      if (!event) {
+        return false
       }
-      return false
+      return Date.parse(now()) - Date.parse(String(event.metadata['recordedAt'])) < idleTimeoutMs + heartbeatIntervalMs
     },
   }
 }

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto'
-import { ledgerStreamName, withoutForeignEvents, type EventLog, type JsonObject } from '#store'
+import { ledgerStreamName, readFirstOwnEvent, type EventLog, type JsonObject } from '#store'
 
 const algorithm = 'aes-256-gcm'
 const nonceBytes = 12
@@ -11,7 +11,7 @@ const tagBytes = 16
  * @throws StoreUnavailableError
  */
 export const loadJournalCipher = async (store: EventLog) => {
-  const [firstEvent] = await Array.fromAsync(withoutForeignEvents(store).readStream(ledgerStreamName, { limit: 1 }))
+  const firstEvent = await readFirstOwnEvent(store, ledgerStreamName)
   const key = hash('sha256', `erasure journal ${firstEvent?.id ?? ''}`, 'buffer')
   return {
     encrypt: (content: object): string => {

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { createNonRoomEvent, appendPastForeignEvents, withoutForeignEvents, type EventStore } from '#store'
+import { createNonRoomEvent, appendPastForeignEvents, readFirstOwnEvent, type EventStore } from '#store'
 import type { OperationCommand, Operation, Requester } from '#room'
 import { deriveId } from '../envelope.js'
 
@@ -24,10 +24,8 @@ export const findIdempotencyKeyClaim = async (
   store: EventStore,
   operationId: string,
 ): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
-  for await (const { data } of withoutForeignEvents(store).readStream(getIdempotencyStreamName(operationId), { limit: 1 })) {
-    return data
-  }
-  return undefined
+  const claim = await readFirstOwnEvent(store, getIdempotencyStreamName(operationId))
+  return claim?.data
 }
 
 /**

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RoomIndex } from '#index'
-import { withoutForeignEvents, type EventStore } from '#store'
+import { readFirstOwnEvent, type EventStore } from '#store'
 import { decodePosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -32,12 +32,7 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadC
    * Returns true if any erasure has taken place. An erasure can rename a room's stream, so positions in the old stream can no longer be
    * found. Such positions are treated as already reached.
    */
-  const hasAnyErasure = async (): Promise<boolean> => {
-    for await (const _ of withoutForeignEvents(store).readStream(erasuresStream, { limit: 1 })) {
-      return true
-    }
-    return false
-  }
+  const hasAnyErasure = async (): Promise<boolean> => (await readFirstOwnEvent(store, erasuresStream)) !== undefined
   const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
     const erasureCheckAt = deadline - maxCatchUpWaitMs + ownWritesWaitMs
     do {

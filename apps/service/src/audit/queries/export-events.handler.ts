@@ -4,7 +4,7 @@ import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, getTimelineAtRevision, isRefusal, planErasure, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
-import { withoutForeignEvents, type EventStore } from '#store'
+import { readLastOwnEvent, type EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
@@ -132,8 +132,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 
   private async hasErasureAfter(treeSize: number): Promise<boolean> {
-    const events = withoutForeignEvents(this.store).readStream(erasuresStream, { direction: 'backwards', limit: 1 })
-    const [latestErasureEvent] = await Array.fromAsync(events)
+    const latestErasureEvent = await readLastOwnEvent(this.store, erasuresStream)
     return latestErasureEvent !== undefined && !this.isInTree(latestErasureEvent.id, treeSize)
   }
 

@@ -1,4 +1,4 @@
-import { withoutForeignEvents } from '#store'
+import { readFirstOwnEvent } from '#store'
 import { createSha256Hasher, toBase64 } from '#audit/crypto'
 import { toCanonicalJson, signNote, type MissingEventRange } from '#audit'
 import { toRoomStreamName } from '#room'
@@ -29,7 +29,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   }
 
   // Check whether the ledger has had an erasure. Every erasure begins by appending an event to this stream.
-  const [erasure] = await Array.fromAsync(withoutForeignEvents(source.store).readStream('erasures', { limit: 1 }))
+  const erasure = await readFirstOwnEvent(source.store, 'erasures')
   const head: ExportHeader = {
     roomLedgerExport: erasure && (source.log.indexOf(erasure.id) ?? size) < size ? 2 : 1,
     filtered: hasExportFilter(filter),
