@@ -1,5 +1,6 @@
 import { DatabaseSync } from 'node:sqlite'
 import type { PresenceCallback } from '#live-engine'
+import { withAccounts } from './on-air-streams.js'
 
 const retentionMs = 60_000
 /** The default limit on the buffer's estimated memory use. It is enough for about 100,000 presence reports. */
@@ -63,7 +64,7 @@ export class PresenceBuffer {
 
   add(callback: PresenceCallback, account: string): void {
     const key = toKey(callback.data.roomId, account)
-    const json = JSON.stringify({ ...callback, data: { ...callback.data, accounts: [account] } })
+    const json = JSON.stringify(withAccounts(callback, [account]))
     this.insert.run(this.totalBytes, key, Date.now() + retentionMs, json)
     // The key is stored twice: in the table and in its index.
     this.totalBytes += rowOverheadBytes + 2 * Buffer.byteLength(key) + Buffer.byteLength(json)
