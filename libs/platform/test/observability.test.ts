@@ -10,6 +10,7 @@ import {
   type HealthCheck,
   type Logger,
 } from '../src/index.js'
+import { metricsRegistry } from '../src/observability/instruments.js'
 import { startApp, type RunningApp } from './support/app.js'
 
 const secret = 'hunter2'
@@ -142,6 +143,8 @@ describe('the metrics endpoint', () => {
   afterAll(() => running.app.close())
 
   it('counts requests by route pattern, without using IDs or unknown paths as labels', async () => {
+    // Test files share a process, so an earlier file may have counted requests to the same route.
+    metricsRegistry.resetMetrics()
     await running.http.put('/v1/things/some-id')
     await running.http.put('/v1/things/other-id')
     await running.http.get('/nowhere/at-all')
