@@ -34,7 +34,7 @@ interface QueuedHook {
  */
 export class BeforeHookRecorder {
   private readonly appendNew: DeduplicatingAppender
-  /** The append function to use for retries. It checks for duplicates, so on EventStoreDB it has to read the whole stream. */
+  /** Appends without creating duplicates. It is used only for retries, because on EventStoreDB it has to read the whole stream. */
   private readonly appendAgain: DeduplicatingAppender
   private readonly closing = new AbortController()
   private readonly queue = new Set<QueuedHook>()

@@ -267,7 +267,8 @@ export class OnAirRecorder implements CallbackExtension {
 
   private async appendChunk(roomId: string, callbacks: readonly ValidCallback[]): ReturnType<OnAirStreamStore['append']> {
     const { streams, hiddenEvents } = this.deps
-    // The state cannot detect duplicates of events that were deleted or truncated. If there may be such events, write nothing yet.
+    // Duplicates are normally detected from the events in the stream. If some events were deleted or truncated, the first attempt writes
+    // nothing, and the second attempt first removes the duplicates by event ID.
     const result = await streams.append(roomId, (state) => {
       const mayHideEvents = hiddenEvents && (state.hasMissingEvents || hiddenEvents.isRestricted(toOnAirStreamName(roomId)))
       return mayHideEvents ? [] : decideOnAirEvents(state, callbacks)

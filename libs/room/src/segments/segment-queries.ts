@@ -1,5 +1,5 @@
 /**
- * Answers historical queries by reading the events of only one timeline segment. For the other segments, only their summaries are used.
+ * Runs historical queries by reading the events of only one timeline segment. For the other segments, only their summaries are used.
  * Each function returns the same result as replaying the room's full history. `index` is the position of the segment in `segments`.
  */
 import { applyUncertainty, groupByRoomLife, matchesOccurredAtFilter, type RoomStateAsOf } from '../as-of.js'

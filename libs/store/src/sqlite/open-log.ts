@@ -88,8 +88,7 @@ const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
     logPage: (after, end, prefixes, limit) => {
       const { events, position } = getPageAfter(after, end)
       const matching = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
-      // The cached end position is valid only for the whole page. If the page has more events than the limit allows, read it again with the
-      // limit.
+      // The cached end position is valid only for the whole page. If the page exceeds the limit, read a shorter page instead.
       return matching.length <= limit ? { events: matching, position } : reader.logPage(after, end, prefixes, limit)
     },
   }
