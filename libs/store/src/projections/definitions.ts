@@ -17,16 +17,16 @@ const readSource = (name: string): string => readFileSync(new URL(`./${name}.js`
 const defineProjection = (name: string, version: number): ProjectionDefinition => ({
   name,
   version,
-  source: `${readSource('reading-and-writing')}\n${readSource(name)}`,
+  source: `${readSource('shared')}\n${readSource(name)}`,
   emits: true,
 })
 
 /**
  * The ledger's projections. Increase a projection's version whenever its output changes, so that the old entries are replaced.
  *
- * Avoid cosmetic edits to the `.js` files, even to comments. At startup, each instance compares its source with the server's byte for byte,
- * and redeploys if the sources differ at the same version. Two releases that share a server would then overwrite each other's source at
- * every start.
+ * Once a version is released, avoid cosmetic edits to its `.js` files, even to comments. At startup, each instance compares its source with
+ * the server's byte for byte, and redeploys if the sources differ at the same version. Two releases that share a server would then
+ * overwrite each other's source at every start.
  */
 export const projectionDefinitions: readonly ProjectionDefinition[] = [
   defineProjection('room-history', 3),

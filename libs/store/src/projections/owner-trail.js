@@ -1,28 +1,30 @@
 // @ts-check
 
-// One entry per fact of a room, to ownerTrail-{roomId}: whom it names as owner, and as the owner before. Entries stand in the
-// order of recording. Intervals, links and gaps need the order of happening: they are worked out on reading, over these
-// entries; so there is no state to keep.
+// The owner trail projection. For each fact, it emits one entry to `ownerTrail-{roomId}` with the owner (`to`) and the previous owner
+// (`from`), if the fact names them. The helpers are in `shared.js`.
 //
-// Stays within the JavaScript that EventStoreDB 22.10 knows; no clock, no randomness.
+// Entries are emitted in the order in which the facts were recorded. Ownership intervals, links, and gaps depend on the order in which the
+// facts occurred, so they are computed when the entries are read. The projection therefore needs no state.
 
-const tellOfOwners = ['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed']
+const eventTypesWithOwner = ['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed']
 
-const record = createHandler('ownerTrail', 'OwnerTrailEntry', (entry, event) => {
-  // The others may have very many values, which take long to read.
-  const data = tellOfOwners.indexOf(event.eventType) < 0 ? {} : parsed(event.bodyRaw)
-  copy(data, ['from', 'to', 'exists', 'cause'], entry)
+const handleFact = createHandler('ownerTrail', 'OwnerTrailEntry', (entry, event) => {
+  // Do not parse the other event types. They name no owner, and they can be large.
+  const data = eventTypesWithOwner.indexOf(event.eventType) < 0 ? {} : parseJson(event.bodyRaw)
+  copyDefinedFields(data, ['from', 'to', 'exists', 'cause'], entry)
   const owner = data.owner ?? (data.lastInfo ?? {}).owner
-  if (owner !== undefined) entry.to = owner
+  if (owner !== undefined) {
+    entry.to = owner
+  }
 })
 
 fromCategory('room').when({
-  RoomCreated: record,
-  RoomUpdated: record,
-  OwnerChanged: record,
-  RoomDestroyed: record,
-  RoomMetadataSet: record,
-  RoomMetadataDeleted: record,
-  RoomAdminsChanged: record,
-  RoomObserved: record,
+  RoomCreated: handleFact,
+  RoomUpdated: handleFact,
+  OwnerChanged: handleFact,
+  RoomDestroyed: handleFact,
+  RoomMetadataSet: handleFact,
+  RoomMetadataDeleted: handleFact,
+  RoomAdminsChanged: handleFact,
+  RoomObserved: handleFact,
 })
