@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 
 it('docs/README.md lists every document', async () => {
-  const list = await readFile('docs/README.md', 'utf8')
+  const indexPage = await readFile('docs/README.md', 'utf8')
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^[\w-]+\/.+\.md$/.test(file))
-  expect(pages.filter((page) => !list.includes(`(${page})`))).toEqual([])
+  expect(pages.filter((page) => !indexPage.includes(`(${page})`))).toEqual([])
 })
 
 /** Returns the heading anchors of a page, as GitHub and VitePress generate them. */
-const headingsOf = (text: string) =>
+const listHeadingAnchors = (text: string) =>
   [...text.replaceAll(/^ *```[^]*?^ *```$/gm, '').matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
     title!
       .toLowerCase()
@@ -36,14 +36,14 @@ it('the documentation links only to pages and headings that exist', async () => 
         })),
       ),
   )
-  const broken = await Promise.all(
+  const brokenLinks = await Promise.all(
     links.flat().map(async ({ link, target, heading }) => {
       const text = await readFile(target, 'utf8').catch(() => undefined)
-      return text !== undefined && (!heading || headingsOf(text).includes(heading)) ? [] : [link]
+      return text !== undefined && (!heading || listHeadingAnchors(text).includes(heading)) ? [] : [link]
     }),
   )
   expect(links.flat().length).toBeGreaterThan(200)
-  expect(broken.flat()).toEqual([])
+  expect(brokenLinks.flat()).toEqual([])
 })
 
 it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions only files and directories that exist', async (page) => {
@@ -54,9 +54,9 @@ it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions on
 
 it('the architecture page describes every library', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
-  const named = [...table!.matchAll(/^\| (`.+?`) \|/gm)].flatMap(([, names]) => names!.replaceAll('`', '').split(', '))
+  const documentedLibraries = [...table!.matchAll(/^\| (`.+?`) \|/gm)].flatMap(([, names]) => names!.replaceAll('`', '').split(', '))
   const libs = (await readdir('libs')).filter((name) => existsSync(join('libs', name, 'src')))
-  expect(named.toSorted()).toEqual(libs.toSorted())
+  expect(documentedLibraries.toSorted()).toEqual(libs.toSorted())
 })
 
 it('the documentation mentions only API routes that exist', async () => {
@@ -72,7 +72,7 @@ it('the documentation mentions only API routes that exist', async () => {
 it('every page with an example that requires Node 24 mentions "npx node@24"', async () => {
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(how-to|tutorial|reference).+\.md$/.test(file))
   const texts = await Promise.all(pages.map(async (page) => [page, await readFile(join('docs', page), 'utf8')] as const))
-  const demanding = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))
-  expect(demanding.length).toBeGreaterThan(3)
-  expect(demanding.filter(([, text]) => !text.includes('npx node@24')).map(([page]) => page)).toEqual([])
+  const pagesRequiringNode24 = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))
+  expect(pagesRequiringNode24.length).toBeGreaterThan(3)
+  expect(pagesRequiringNode24.filter(([, text]) => !text.includes('npx node@24')).map(([page]) => page)).toEqual([])
 })

@@ -6,28 +6,28 @@ import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 
 /** Runs dependency-cruiser and returns the rule and the file of each violation. */
-const violationsIn = async (folder: string): Promise<(readonly [rule: string, file: string])[]> => {
+const findViolations = async (directory: string): Promise<(readonly [rule: string, file: string])[]> => {
   const args = ['node_modules/.bin/depcruise', '--output-type', 'err', 'apps', 'libs']
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder }).catch((error: { stdout: string }) => error)
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: directory }).catch((error: { stdout: string }) => error)
   return [...stdout.matchAll(/^\s+error ([\w-]+): (\S+)/gm)].map(([, rule, file]) => [rule!, file!])
 }
 
 /** Copies the repository and adds `files` to the copy. Other tests build the real sources at the same time, so those stay untouched. */
-const copyWith = async (files: Readonly<Record<string, string>>): Promise<string> => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-imports-'))
+const copyRepositoryWith = async (files: Readonly<Record<string, string>>): Promise<string> => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-imports-'))
   for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test']) {
-    await cp(name, join(folder, name), { recursive: true })
+    await cp(name, join(directory, name), { recursive: true })
   }
-  await symlink(resolve('node_modules'), join(folder, 'node_modules'), 'junction')
+  await symlink(resolve('node_modules'), join(directory, 'node_modules'), 'junction')
   for (const [name, text] of Object.entries(files)) {
-    await mkdir(join(folder, name, '..'), { recursive: true })
-    await writeFile(join(folder, name), text)
+    await mkdir(join(directory, name, '..'), { recursive: true })
+    await writeFile(join(directory, name), text)
   }
-  return folder
+  return directory
 }
 
 /** Each entry has a rule, a file that violates it, and the module that the file imports. */
-const planted = [
+const plantedViolations = [
   ['room-is-pure', 'libs/room/src/planted.ts', 'node:fs'],
   ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
@@ -44,17 +44,19 @@ const planted = [
 
 describe('the import check', () => {
   it("detects a deliberate violation of each rule, and finds no violations in the project's code", async () => {
-    const folder = await copyWith(
-      Object.fromEntries(planted.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`])),
+    const directory = await copyRepositoryWith(
+      Object.fromEntries(
+        plantedViolations.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`]),
+      ),
     )
     try {
-      const found = await violationsIn(folder)
-      for (const [rule, file] of planted) {
-        expect(found).toContainEqual([rule, file])
+      const violations = await findViolations(directory)
+      for (const [rule, file] of plantedViolations) {
+        expect(violations).toContainEqual([rule, file])
       }
-      expect(found.filter(([, file]) => !file.endsWith('/planted.ts'))).toEqual([])
+      expect(violations.filter(([, file]) => !file.endsWith('/planted.ts'))).toEqual([])
     } finally {
-      await rm(folder, { recursive: true })
+      await rm(directory, { recursive: true })
     }
   })
 })

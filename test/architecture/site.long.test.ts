@@ -8,20 +8,21 @@ import { expect, it } from 'vitest'
 const run = promisify(execFile)
 
 it('the documentation site builds and includes redirects for moved pages', async () => {
-  const site = await mkdtemp(join(tmpdir(), 'room-ledger-site-'))
+  const siteDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-site-'))
   try {
-    await run('npx', ['vitepress', 'build', 'docs', '--outDir', site])
-    const pages = (await readdir(site, { recursive: true })).filter((file) => file.endsWith('.html'))
+    await run('npx', ['vitepress', 'build', 'docs', '--outDir', siteDirectory])
+    const pages = (await readdir(siteDirectory, { recursive: true })).filter((file) => file.endsWith('.html'))
     expect(pages).toContain('how-to/go-to-production.html')
 
-    const moved = await Promise.all(
+    const redirectTargets = await Promise.all(
       pages.map(
-        async (page) => /http-equiv="refresh" content="0; url=\.\.\/([^"]+)"/.exec(await readFile(join(site, page), 'utf8'))?.[1] ?? [],
+        async (page) =>
+          /http-equiv="refresh" content="0; url=\.\.\/([^"]+)"/.exec(await readFile(join(siteDirectory, page), 'utf8'))?.[1] ?? [],
       ),
     )
-    expect(pages).toEqual(expect.arrayContaining(moved.flat()))
-    expect(moved.flat()).toContain('how-to/go-to-production.html')
+    expect(pages).toEqual(expect.arrayContaining(redirectTargets.flat()))
+    expect(redirectTargets.flat()).toContain('how-to/go-to-production.html')
   } finally {
-    await rm(site, { recursive: true, force: true })
+    await rm(siteDirectory, { recursive: true, force: true })
   }
 })

@@ -15,9 +15,9 @@ import { fillLedger, readLogWithoutPositions, runMigration } from '../support/mi
 import { engineUnderTest, realServer } from '../support/test-store.js'
 
 /** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate.test.ts`. */
-const events = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
-const minutes = 60_000
-const timeout = 5 * minutes + (events / 100) * 1_000
+const eventCount = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
+const minuteMs = 60_000
+const timeout = 5 * minuteMs + (eventCount / 100) * 1_000
 
 let directory: string
 beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'room-ledger-migrate-'))))
@@ -33,7 +33,7 @@ interface Target {
   close(): Promise<void>
 }
 
-const sqliteTarget = (): Target => {
+const createSqliteTarget = (): Target => {
   const file = join(directory, 'target', 'copy.db')
   let database: DatabaseSync | undefined
   return {
@@ -53,7 +53,7 @@ const sqliteTarget = (): Target => {
   }
 }
 
-const esdbTarget = async (name: string, url: string, kind: string, close: () => Promise<void>): Promise<Target> => {
+const openEsdbTarget = async (name: string, url: string, kind: string, close: () => Promise<void>): Promise<Target> => {
   const store = await openEsdbStoreWithoutProjections({ connectionString: url })
   await store.append(`unrelated${randomUUID()}`, [{ id: randomUUID(), type: 'Noted', data: {}, metadata: {} }], 'noStream')
   return {
@@ -73,32 +73,32 @@ const esdbTarget = async (name: string, url: string, kind: string, close: () => 
 
 const openTarget = async (): Promise<Target> => {
   if (engineUnderTest === 'sqlite') {
-    return sqliteTarget()
+    return createSqliteTarget()
   }
   // Other tests store rooms on the same server.
   if (realServer) {
-    return esdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
+    return openEsdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
   }
   const double = await startDouble()
-  return esdbTarget('a protocol double of EventStoreDB', double.url, 'room', () => double.close())
+  return openEsdbTarget('a protocol double of EventStoreDB', double.url, 'room', () => double.close())
 }
 
 it(
   'a migration that was killed twice completes and passes verification on the third run',
   async () => {
     const target = await openTarget()
-    const file = await fillLedger(directory, events, target.kind)
+    const file = await fillLedger(directory, eventCount, target.kind)
     const source = await openSqliteEventStore(file)
     const log = await readLogWithoutPositions(source, target.kind)
     await source.close()
-    expect(log).toHaveLength(events)
+    expect(log).toHaveLength(eventCount)
 
     const startTime = performance.now()
     for (const fraction of [0.2, 0.5]) {
-      const { stream, revision } = log[Math.floor(events * fraction)]!
+      const { stream, revision } = log[Math.floor(eventCount * fraction)]!
       const run = runMigration(`sqlite:${file}`, target.url)
       // On a busy machine, a small migration could otherwise finish before the test checks its progress.
-      if (events < 10_000) {
+      if (eventCount < 10_000) {
         run.letOthersGoFirst()
       }
       while (!run.hasEnded() && !(await target.has(stream, revision))) {
@@ -115,15 +115,15 @@ it(
     const seconds = (performance.now() - startTime) / 1_000
 
     const [alreadyPresent, copied] = [/(\d+) already present/, /(\d+) events? copied/].map((pattern) => Number(pattern.exec(stdout)?.[1]))
-    expect({ code, stderr, total: alreadyPresent! + copied! }).toMatchObject({ code: 0, total: events })
-    expect(alreadyPresent).toBeGreaterThan(events * 0.5)
+    expect({ code, stderr, total: alreadyPresent! + copied! }).toMatchObject({ code: 0, total: eventCount })
+    expect(alreadyPresent).toBeGreaterThan(eventCount * 0.5)
     expect(copied).toBeGreaterThan(0)
-    expect(stdout).toMatch(new RegExp(`${events} events  sha256 ([0-9a-f]{64})\\n.*${events} events  sha256 \\1\\nVerified`))
+    expect(stdout).toMatch(new RegExp(`${eventCount} events  sha256 ([0-9a-f]{64})\\n.*${eventCount} events  sha256 \\1\\nVerified`))
     const store = await target.open()
     expect(await readLogWithoutPositions(store, target.kind)).toEqual(log)
     await store.close()
     await target.close()
-    console.log(`migrate: ${events} events to ${target.name} in three runs, killed twice: ${seconds.toFixed(1)} s\n${stderr}${stdout}`)
+    console.log(`migrate: ${eventCount} events to ${target.name} in three runs, killed twice: ${seconds.toFixed(1)} s\n${stderr}${stdout}`)
   },
   timeout,
 )

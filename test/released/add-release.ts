@@ -20,9 +20,9 @@ const checkout = resolve(process.argv[2] ?? '.')
 const main = join(checkout, 'dist/apps/cli/src/main.js')
 const node = join(checkout, 'node_modules/.bin/node')
 const commit = execFileSync('git', ['-C', checkout, 'rev-parse', '--short=7', 'HEAD'], { encoding: 'utf8' }).trim()
-const home = mkdtempSync(join(tmpdir(), 'room-ledger-release-'))
+const workingDirectory = mkdtempSync(join(tmpdir(), 'room-ledger-release-'))
 
-const settingsOf = (): string[] => {
+const readSettingNames = (): string[] => {
   const page = readFileSync(join(checkout, 'docs/reference/settings.md'), 'utf8')
   const cells = page.split('\n').flatMap((line) => /^\|([^|]*)\|/.exec(line)?.[1] ?? [])
   const names = [...cells.join().matchAll(/`([A-Z_]+)`/g), ...page.matchAll(/`(SANDBOX_[A-Z_]+)`/g)]
@@ -30,13 +30,13 @@ const settingsOf = (): string[] => {
 }
 
 /** Reads the arguments and options of a command and its subcommands from `--help`, keyed by command name. */
-const commandsOf = (path: readonly string[] = []): Record<string, { arguments: string; options: string[] }> => {
+const readCommands = (path: readonly string[] = []): Record<string, { arguments: string; options: string[] }> => {
   const help = execFileSync(node, [main, ...path, '--help'], { encoding: 'utf8', env: { ...process.env, COLUMNS: '200' } })
   const [, names = ''] = help.split('\nCommands:\n')
   const commands = [...names.matchAll(/^ {2}([a-z][\w-]*)/gm)].map(([, name]) => name!).filter((name) => name !== 'help')
   const options = [...help.matchAll(/^ {2}(-\S.*?)(?: {2}|$)/gm)].map(([, flags]) => flags!).filter((flags) => !flags.startsWith('-h,'))
-  const own = { arguments: /^Usage: .*?((?: [<[](?!options|command)\S+)*)$/m.exec(help)?.[1]?.trim() ?? '', options }
-  return Object.assign({ [path.join(' ')]: own }, ...commands.map((name) => commandsOf([...path, name])))
+  const definition = { arguments: /^Usage: .*?((?: [<[](?!options|command)\S+)*)$/m.exec(help)?.[1]?.trim() ?? '', options }
+  return Object.assign({ [path.join(' ')]: definition }, ...commands.map((name) => readCommands([...path, name])))
 }
 
 // Some releases store the ledger separately from their other files.
@@ -53,15 +53,19 @@ let program: ChildProcess | undefined
 
 /** Starts the release in sandbox mode and reads its URLs and API key from the banner. */
 const startRelease = async (): Promise<{ url: string; sandbox: string; key: string }> => {
-  program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve'], { cwd: home, env, stdio: ['ignore', 'pipe', 'inherit'] })
+  program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve'], {
+    cwd: workingDirectory,
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   let output = ''
   program.stdout!.on('data', (chunk) => (output += String(chunk)))
   await eventually(
     () => output,
     (text) => text.includes('/v1/events/stream\n'),
   )
-  const valueOf = (label: string): string => new RegExp(`  ${label} +(\\S+)`).exec(output)?.[1] ?? ''
-  return { url: valueOf('Service'), sandbox: valueOf('Sandbox'), key: valueOf('API key') }
+  const readBannerValue = (label: string): string => new RegExp(`  ${label} +(\\S+)`).exec(output)?.[1] ?? ''
+  return { url: readBannerValue('Service'), sandbox: readBannerValue('Sandbox'), key: readBannerValue('API key') }
 }
 
 const stopRelease = async (): Promise<void> => {
@@ -78,22 +82,22 @@ try {
   // Retention runs at startup.
   const { url, sandbox, key } = await startRelease()
   await waitForRetention({ url, key })
-  const text = async (path: string) => (await fetch(url + path)).text()
-  const openApi = JSON.parse(await text('/openapi.json')) as { paths: Record<string, object> }
+  const fetchText = async (path: string) => (await fetch(url + path)).text()
+  const openApi = JSON.parse(await fetchText('/openapi.json')) as { paths: Record<string, object> }
   const readToken = (): string =>
-    (JSON.parse(readFileSync(join(home, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
-  const day = await runReleaseScenario({ url, sandbox, key, readToken, paths: openApi.paths })
-  const metrics = parseMetrics(await text('/metrics'))
+    (JSON.parse(readFileSync(join(workingDirectory, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
+  const scenarioFiles = await runReleaseScenario({ url, sandbox, key, readToken, paths: openApi.paths })
+  const metrics = parseMetrics(await fetchText('/metrics'))
   await stopRelease()
 
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))
-  const offered = { settings: settingsOf(), commands: commandsOf(), metrics, schemas }
-  const files = { ...day, 'openapi.json': JSON.stringify(openApi), 'offered.json': JSON.stringify(offered) }
+  const publicInterface = { settings: readSettingNames(), commands: readCommands(), metrics, schemas }
+  const files = { ...scenarioFiles, 'openapi.json': JSON.stringify(openApi), 'offered.json': JSON.stringify(publicInterface) }
   for (const [name, content] of Object.entries(files)) {
-    writeFileSync(join(home, name), content)
+    writeFileSync(join(workingDirectory, name), content)
   }
-  execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', home, '.'])
+  execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', workingDirectory, '.'])
 } finally {
   program?.kill()
-  rmSync(home, { recursive: true, force: true })
+  rmSync(workingDirectory, { recursive: true, force: true })
 }

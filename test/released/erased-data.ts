@@ -22,10 +22,10 @@ const call = async <Body>({ url, key }: ReleaseApi, path: string, body?: object)
   return (await response.json()) as Body
 }
 
-/** Import lines for a two-hour broadcast that `owner` hands to ben halfway through. */
-const broadcastLines = (roomId: string, owner: string, daysAgo: number): string[] => {
+/** Builds the import lines for a two-hour broadcast whose ownership changes from `owner` to ben halfway through. */
+const buildBroadcastLines = (roomId: string, owner: string, daysAgo: number): string[] => {
   const startedAt = Date.now() - daysAgo * dayMs
-  const line = (command: string, hour: number, fields: object): string =>
+  const buildLine = (command: string, hour: number, fields: object): string =>
     JSON.stringify({
       CallbackCommand: `Live.CallbackAfter${command}`,
       EventTime: startedAt + hour * hourMs,
@@ -33,15 +33,15 @@ const broadcastLines = (roomId: string, owner: string, daysAgo: number): string[
       ...fields,
     })
   return [
-    line('CreateRoom', 0, { RoomInfo: { RoomId: roomId, RoomName: 'Evening show', RoomType: 'Live', Owner_Account: owner } }),
-    line('ChangeOwner', 1, { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: 'ben' }),
-    line('DestroyRoom', 2, { RoomId: roomId, EventType: 'DestroyByUser', Statistic: { TotalViewers: 40, TotalGiftCoins: 900 } }),
+    buildLine('CreateRoom', 0, { RoomInfo: { RoomId: roomId, RoomName: 'Evening show', RoomType: 'Live', Owner_Account: owner } }),
+    buildLine('ChangeOwner', 1, { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: 'ben' }),
+    buildLine('DestroyRoom', 2, { RoomId: roomId, EventType: 'DestroyByUser', Statistic: { TotalViewers: 40, TotalGiftCoins: 900 } }),
   ]
 }
 
 /** Erases an account, and imports a room that retention empties at the next startup. */
 export const eraseAccountAndAddExpiredRoom = async (release: ReleaseApi): Promise<void> => {
-  const lines = [...broadcastLines(`live_${erasedAccount}`, erasedAccount, 3), ...broadcastLines(expiredRoomId, 'anna', 400)]
+  const lines = [...buildBroadcastLines(`live_${erasedAccount}`, erasedAccount, 3), ...buildBroadcastLines(expiredRoomId, 'anna', 400)]
   await call(release, '/v1/callbacks/import', { lines })
   await call(release, '/v1/erasures', { account: erasedAccount, reason: 'Request 17' })
   await eventually(

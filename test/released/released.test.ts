@@ -26,7 +26,7 @@ import type { Command, Metric, Schema } from './compare.js'
 import { erasedAccount, expiredRoomId } from './erased-data.js'
 import { parseMetrics } from './parse-metrics.js'
 
-interface Offered {
+interface PublicInterface {
   readonly settings: readonly string[]
   readonly commands: Readonly<Record<string, Command>>
   readonly metrics: Readonly<Record<string, Metric>>
@@ -43,14 +43,15 @@ const corrections = [
   /\/owners.*\.(since|until|from) was "[^"]+" and is null$/,
   /\/owners.*\.link was "continuous" and is "gap"$/,
   /\/owners.*\.continuous was true and is false$/,
-  // The list is sorted newest first.
+  // Anomalies are now sorted newest first, so the first item differs.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
   // A problem's title and explanation are written for people and may be reworded. Programs rely on its type and status.
   /^\/problems\/[\w-]+\.answer\.(title|meaning) was "[^"]+" and is "[^"]+"$/,
-  // The same applies to the descriptions in event schemas.
+  // The descriptions in event schemas may also be reworded.
   /^\/schemas\/\w+\/\d+\.answer\.(properties\.\w+\.)?description was "[^"]+" and is "[^"]+"$/,
 ]
-const uncorrected = (breaks: readonly string[]): readonly string[] => breaks.filter((found) => !corrections.some((one) => one.test(found)))
+const withoutCorrections = (breaks: readonly string[]): readonly string[] =>
+  breaks.filter((difference) => !corrections.some((pattern) => pattern.test(difference)))
 
 /** The unpacked release fixtures. See `add-release.ts` for their contents. */
 const releases = readdirSync(import.meta.dirname)
@@ -59,14 +60,14 @@ const releases = readdirSync(import.meta.dirname)
     const home = mkdtempSync(join(tmpdir(), 'room-ledger-released-'))
     execFileSync('tar', ['-xzf', join(import.meta.dirname, name), '-C', home])
     const read = <Content>(file: string): Content => JSON.parse(readFileSync(join(home, file), 'utf8')) as Content
-    return { release: name.replace('.tgz', ''), home, read, offered: read<Offered>('offered.json') }
+    return { release: name.replace('.tgz', ''), home, read, offered: read<PublicInterface>('offered.json') }
   })
 afterAll(() => releases.forEach(({ home }) => rmSync(home, { recursive: true })))
 
-const apiToday = JSON.parse(readFileSync('docs/openapi.json', 'utf8')) as Schema
-const schemasToday = JSON.parse(readFileSync('libs/feed/src/event-schemas.json', 'utf8')) as Offered['schemas']
+const currentApi = JSON.parse(readFileSync('docs/openapi.json', 'utf8')) as Schema
+const currentSchemas = JSON.parse(readFileSync('libs/feed/src/event-schemas.json', 'utf8')) as PublicInterface['schemas']
 
-/** The free text that an erasure removes. It then reads as null, which the upgrade guide tells programs to accept. */
+/** The free-text fields that an erasure sets to null. The upgrade guide tells clients to accept null in these fields. */
 const erasableFields = ['roomName', 'coverUrl', 'notice', 'customInfo', 'reason', 'note']
 const erasableMaps = ['metadata', 'entries']
 
@@ -77,124 +78,141 @@ const withoutErasedText = <Document>(document: Document): Document => {
     if (schema && erasableFields.includes(name)) {
       return withoutNull(schema)
     }
-    const values = erasableMaps.includes(name) ? (schema?.['additionalProperties'] as Schema | undefined) : undefined
-    return values ? { ...schema, additionalProperties: withoutNull(values) } : schema
+    const valueSchema = erasableMaps.includes(name) ? (schema?.['additionalProperties'] as Schema | undefined) : undefined
+    return valueSchema ? { ...schema, additionalProperties: withoutNull(valueSchema) } : schema
   }) as Document
 }
 
-const eventBreaks = (before: Offered['schemas'], after: Offered['schemas']): readonly string[] =>
+const findEventBreaks = (before: PublicInterface['schemas'], after: PublicInterface['schemas']): readonly string[] =>
   Object.entries(before).flatMap(([name, schema]) =>
     findSchemaBreaks(inlineRefs(schema) as Schema, inlineRefs(after[name]) as Schema, 'answer', name),
   )
 
 /** The current CLI definition, read from the program itself. */
-const commandsToday = ((): Offered['commands'] => {
-  const describeAll = (command: Program, path: readonly string[]): [string, Command][] => {
+const currentCommands = ((): PublicInterface['commands'] => {
+  const describeCommandTree = (command: Program, path: readonly string[]): [string, Command][] => {
     const options = command.options.map(({ flags }) => flags)
     const mandatory = command.options.filter((option) => option.mandatory).map(({ flags }) => flags.split(' ')[0]!)
-    const given = command.registeredArguments.map((one) => (one.required ? `<${one.name()}>` : `[${one.name()}]`)).join(' ')
-    const below = command.commands.flatMap((one) => describeAll(one, [...path, one.name()]))
-    return [[path.join(' '), { arguments: given, options, mandatory }], ...below]
+    const argumentUsage = command.registeredArguments
+      .map((argument) => (argument.required ? `<${argument.name()}>` : `[${argument.name()}]`))
+      .join(' ')
+    const subcommands = command.commands.flatMap((subcommand) => describeCommandTree(subcommand, [...path, subcommand.name()]))
+    return [[path.join(' '), { arguments: argumentUsage, options, mandatory }], ...subcommands]
   }
-  return Object.fromEntries(describeAll(createProgram(), []))
+  return Object.fromEntries(describeCommandTree(createProgram(), []))
 })()
 
 /** The names of the settings that the current programs read. */
-const settingsToday = (): readonly string[] => {
-  const asked = new Set<string>()
-  const env = new Proxy({}, { get: (_, name) => void asked.add(String(name)) })
+const listCurrentSettings = (): readonly string[] => {
+  const accessedNames = new Set<string>()
+  const env = new Proxy({}, { get: (_, name) => void accessedNames.add(String(name)) })
   readSandboxSettings(env)
-  return [...asked, ...readSettings({}).known]
+  return [...accessedNames, ...readSettings({}).known]
 }
 
 describe.each(releases)('the public interface of release $release', ({ read, offered }) => {
   it('still has all of its routes, parameters, and response fields', () => {
-    expect(uncorrected(findApiBreaks(read('openapi.json'), withoutErasedText(apiToday)))).toEqual([])
+    expect(withoutCorrections(findApiBreaks(read('openapi.json'), withoutErasedText(currentApi)))).toEqual([])
   })
 
   it('has event schemas that remain compatible with the current schemas', () => {
-    expect(eventBreaks(offered.schemas, withoutErasedText(schemasToday))).toEqual([])
+    expect(findEventBreaks(offered.schemas, withoutErasedText(currentSchemas))).toEqual([])
   })
 
   it('still has all of its CLI commands and options', () => {
-    expect(findCommandBreaks(offered.commands, commandsToday)).toEqual([])
+    expect(findCommandBreaks(offered.commands, currentCommands)).toEqual([])
   })
 
   it('still has all of its settings', () => {
-    expect(findMissing(offered.settings, settingsToday())).toEqual([])
+    expect(findMissing(offered.settings, listCurrentSettings())).toEqual([])
   })
 })
 
 describe('the backward compatibility check', () => {
   const { offered, read } = releases.at(-1)!
   /** Returns a copy of `value` with one replacement applied to its JSON. */
-  const changed = <Value>(value: Value, from: string | RegExp, to: string): Value => {
+  const replaceInJson = <Value>(value: Value, from: string | RegExp, to: string): Value => {
     const text = JSON.stringify(value)
     expect(text).toMatch(from)
     return JSON.parse(text.replace(from, to)) as Value
   }
-  const api = (from: string | RegExp, to: string) => findApiBreaks(apiToday, changed(apiToday, from, to))
+  const findBreaksAfterEdit = (from: string | RegExp, to: string) => findApiBreaks(currentApi, replaceInJson(currentApi, from, to))
 
   it.each<[string, () => readonly unknown[]]>([
-    ['a response field is removed', () => api('"destroyCause":{"type"', '"cause":{"type"')],
-    ['a response field changes type', () => api('"destroyCause":{"type":["string","null"]', '"destroyCause":{"type":["integer"]')],
-    ['a request field is removed', () => api(/"newOwner":\{"type"/, '"owner":{"type"')],
-    ['a request field becomes required', () => api('"required":["newOwner"]', '"required":["newOwner","reason"]')],
-    ['an enum value is removed', () => api('"enum":["active","destroyed"]', '"enum":["active"]')],
-    ['a parameter is removed', () => api('"name":"updatedSince"', '"name":"changedSince"')],
-    ['a route is removed', () => api('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
-    ['an event field is removed', () => eventBreaks(schemasToday, changed(schemasToday, '"from":{"type"', '"before":{"type"'))],
-    ['a flag is removed', () => findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
-    ['a flag starts to require a value', () => findCommandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
-    ['an argument becomes required', () => findCommandBreaks(offered.commands, changed(offered.commands, '[file]', '<file>'))],
-    ['a setting is removed', () => findMissing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
-    ['a metric is removed', () => findMetricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
-    ['a field of stored data is missing', () => findResponseBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
+    ['a response field is removed', () => findBreaksAfterEdit('"destroyCause":{"type"', '"cause":{"type"')],
+    [
+      'a response field changes type',
+      () => findBreaksAfterEdit('"destroyCause":{"type":["string","null"]', '"destroyCause":{"type":["integer"]'),
+    ],
+    ['a request field is removed', () => findBreaksAfterEdit(/"newOwner":\{"type"/, '"owner":{"type"')],
+    ['a request field becomes required', () => findBreaksAfterEdit('"required":["newOwner"]', '"required":["newOwner","reason"]')],
+    ['an enum value is removed', () => findBreaksAfterEdit('"enum":["active","destroyed"]', '"enum":["active"]')],
+    ['a parameter is removed', () => findBreaksAfterEdit('"name":"updatedSince"', '"name":"changedSince"')],
+    ['a route is removed', () => findBreaksAfterEdit('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
+    [
+      'an event field is removed',
+      () => findEventBreaks(currentSchemas, replaceInJson(currentSchemas, '"from":{"type"', '"before":{"type"')),
+    ],
+    ['a flag is removed', () => findCommandBreaks(offered.commands, replaceInJson(offered.commands, '"--bom",', ''))],
+    [
+      'a flag starts to require a value',
+      () => findCommandBreaks(offered.commands, replaceInJson(offered.commands, '--bom', '--bom <mark>')),
+    ],
+    ['an argument becomes required', () => findCommandBreaks(offered.commands, replaceInJson(offered.commands, '[file]', '<file>'))],
+    ['a setting is removed', () => findMissing(offered.settings, replaceInJson(offered.settings, '"REQUIRE_REASON",', ''))],
+    [
+      'a metric is removed',
+      () => findMetricBreaks(offered.metrics, replaceInJson(offered.metrics, 'live_callbacks_total', 'callbacks_total')),
+    ],
+    [
+      'a field of stored data is missing',
+      () => findResponseBreaks(read('answers.json'), replaceInJson(read('answers.json'), /"life":1,/, '')),
+    ],
   ])('reports a breaking change when %s', (_, compare) => {
     expect(compare().length).toBeGreaterThan(0)
   })
 
   it('does not report additions to the API as breaking changes', () => {
-    expect(api('"properties":{', '"properties":{"new":{"type":"string"},')).toEqual([])
-    expect(api('"enum":["active","destroyed"]', '"enum":["active","destroyed","paused"]')).toEqual([])
-    expect(findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
+    expect(findBreaksAfterEdit('"properties":{', '"properties":{"new":{"type":"string"},')).toEqual([])
+    expect(findBreaksAfterEdit('"enum":["active","destroyed"]', '"enum":["active","destroyed","paused"]')).toEqual([])
+    expect(findCommandBreaks(offered.commands, replaceInJson(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
   })
 })
 
 it('an export from release 965de60 passes verification with the verifier at the path documented in that release', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
-  const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
-  expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
+  const verifierArgs = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
+  expect(execFileSync(process.execPath, verifierArgs, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
 describe.each(releases)('the service, on a data directory from release $release', ({ home, read, offered }) => {
-  const kept = join(home, 'kept')
-  const earlier = join(home, 'data/room-ledger.db')
+  const dataDirectory = join(home, 'kept')
+  const legacyLedgerFile = join(home, 'data/room-ledger.db')
   let sandbox: Sandbox
   let service: RunningService
-  const start = (more: Record<string, string> = {}): Promise<RunningService> =>
+  const start = (overrides: Record<string, string> = {}): Promise<RunningService> =>
     startService({
       PORT: '0',
-      DATA_DIR: kept,
+      DATA_DIR: dataDirectory,
       SANDBOX: 'allow',
       LIVE_BASE_URL: sandbox.url,
       LIVE_SDK_APP_ID: '1400000000',
       LIVE_ADMIN_ACCOUNT: 'administrator',
       LIVE_SECRET_KEY: '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff',
       LIVE_CALLBACK_TOKEN: 'a-callback-token',
-      API_KEYS_FILE: join(kept, 'sandbox-api-keys.json'),
+      API_KEYS_FILE: join(dataDirectory, 'sandbox-api-keys.json'),
       RECONCILE_RATE: '0',
       LOG_LEVEL: 'fatal',
-      ...more,
+      ...overrides,
     })
 
   beforeAll(async () => {
-    sandbox = createSandbox({ stateFile: join(kept, 'sandbox.json') })
+    sandbox = createSandbox({ stateFile: join(dataDirectory, 'sandbox.json') })
     await sandbox.listen(0)
     // Release 9db1f1e stored its ledger outside DATA_DIR.
-    service = await start(existsSync(earlier) ? { EVENT_STORE_URL: `sqlite:${earlier}` } : {})
+    service = await start(existsSync(legacyLedgerFile) ? { EVENT_STORE_URL: `sqlite:${legacyLedgerFile}` } : {})
     await eventually(
-      async () => (await ask({ method: 'GET', path: '/v1/projections' })).answer as { items: { caughtUp: boolean }[] },
+      async () => (await sendRequest({ method: 'GET', path: '/v1/projections' })).answer as { items: { caughtUp: boolean }[] },
       ({ items }) => items.every(({ caughtUp }) => caughtUp),
     )
   })
@@ -203,12 +221,12 @@ describe.each(releases)('the service, on a data directory from release $release'
     await sandbox.close()
   })
 
-  const ask = async ({ method, path, headers, body }: Pick<RecordedResponse, 'method' | 'path' | 'headers' | 'body'>) => {
-    const key = readFileSync(join(kept, 'sandbox-api-key'), 'utf8').trim()
-    const type = body && { 'Content-Type': 'application/json' }
+  const sendRequest = async ({ method, path, headers, body }: Pick<RecordedResponse, 'method' | 'path' | 'headers' | 'body'>) => {
+    const key = readFileSync(join(dataDirectory, 'sandbox-api-key'), 'utf8').trim()
+    const contentTypeHeader = body && { 'Content-Type': 'application/json' }
     const response = await fetch(service.url + path, {
       method,
-      headers: { Authorization: `Bearer ${key}`, ...type, ...headers },
+      headers: { Authorization: `Bearer ${key}`, ...contentTypeHeader, ...headers },
       ...(body && { body: JSON.stringify(body) }),
     })
     const text = await response.text()
@@ -217,7 +235,7 @@ describe.each(releases)('the service, on a data directory from release $release'
 
   it('returns the same data as the old release for the same API requests', async () => {
     // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
-    const comparable = (value: unknown): unknown =>
+    const normalize = (value: unknown): unknown =>
       JSON.parse(
         JSON.stringify(value)
           .replaceAll(/http:\/\/127\.0\.0\.1:\d+/g, '')
@@ -226,7 +244,7 @@ describe.each(releases)('the service, on a data directory from release $release'
           .replaceAll('"new-operator"', '"operator-new-to-room"'),
       )
     // The release sorted anomalies by room and time.
-    const inOrder = ({ status, answer }: Pick<RecordedResponse, 'status' | 'answer'>, path: string): unknown => {
+    const sortAnomalies = ({ status, answer }: Pick<RecordedResponse, 'status' | 'answer'>, path: string): unknown => {
       if (path.split('?')[0] !== '/v1/audit/anomalies') {
         return { status, answer }
       }
@@ -234,36 +252,36 @@ describe.each(releases)('the service, on a data directory from release $release'
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }
     const breaks: string[] = []
-    for (const { status, answer, isPassing, ...question } of read<RecordedResponse[]>('answers.json')) {
-      const form = (given: Pick<RecordedResponse, 'status' | 'answer'>) =>
-        (isPassing ? getShape : comparable)(inOrder(given, question.path))
-      const found = findResponseBreaks(form({ status, answer }), form(await ask(question)), question.path)
-      breaks.push(...found.filter((one) => !isPassing || !/ (was|is) null/.test(one)))
+    for (const { status, answer, isPassing, ...request } of read<RecordedResponse[]>('answers.json')) {
+      const toComparable = (response: Pick<RecordedResponse, 'status' | 'answer'>) =>
+        (isPassing ? getShape : normalize)(sortAnomalies(response, request.path))
+      const differences = findResponseBreaks(toComparable({ status, answer }), toComparable(await sendRequest(request)), request.path)
+      breaks.push(...differences.filter((difference) => !isPassing || !/ (was|is) null/.test(difference)))
     }
-    expect(uncorrected(breaks)).toEqual([])
+    expect(withoutCorrections(breaks)).toEqual([])
   })
 
-  it('accepts every event that the old release wrote as its own', async () => {
+  it('reports no stream problems for the events that the old release wrote', async () => {
     const { answer } = await eventually(
-      () => ask({ method: 'GET', path: '/v1/status' }),
+      () => sendRequest({ method: 'GET', path: '/v1/status' }),
       (response) => (response.answer as { directory: { lag: number } }).directory.lag === 0,
     )
     expect(answer).toMatchObject({ streamProblems: [] })
   })
 
   it('does not restore erased accounts or rooms removed by the retention policy', async () => {
-    expect((await ask({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
-    expect((await ask({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)
-    expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
+    expect((await sendRequest({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
+    expect((await sendRequest({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)
+    expect([...filesWith(dataDirectory, erasedAccount), ...filesWith(dataDirectory, expiredRoomId)]).toEqual([])
   })
 
   it('lists the possible owners at a time when an unreported owner change may have happened', async () => {
-    const { items } = (await ask({ method: 'GET', path: '/v1/rooms/show/owners' })).answer as {
+    const { items } = (await sendRequest({ method: 'GET', path: '/v1/rooms/show/owners' })).answer as {
       items: { to: string; sinceWithin?: { after: string } }[]
     }
     const { to, sinceWithin } = items.find((item) => item.sinceWithin)!
     const at = new Date(Date.parse(sinceWithin!.after) + 1).toISOString()
-    expect((await ask({ method: 'GET', path: `/v1/audit/owner?roomId=show&at=${at}` })).answer).toMatchObject({
+    expect((await sendRequest({ method: 'GET', path: `/v1/audit/owner?roomId=show&at=${at}` })).answer).toMatchObject({
       owner: null,
       candidates: ['144115216631667826', to],
       sentence: expect.stringContaining('whom nobody reported'),
@@ -273,21 +291,23 @@ describe.each(releases)('the service, on a data directory from release $release'
   it('honors idempotency keys stored by the old release, but only for the same user', async () => {
     for (const { answer, ...command } of read<RecordedResponse[]>('commands.json')) {
       const { operationId } = answer as { operationId: string }
-      expect(await ask(command)).toMatchObject({ status: 200, answer: { operationId } })
-      expect((await ask({ ...command, headers: { ...command.headers, 'On-Behalf-Of': 'somebody else' } })).status).toBe(422)
+      expect(await sendRequest(command)).toMatchObject({ status: 200, answer: { operationId } })
+      expect((await sendRequest({ ...command, headers: { ...command.headers, 'On-Behalf-Of': 'somebody else' } })).status).toBe(422)
     }
   })
 
   it('verifies exports made by the old release, and serves a consistency proof for its last checkpoint', async () => {
-    const text = (name: string): string => readFileSync(join(home, name), 'utf8')
-    const key = createTrustedKeyLookup(text('key.pem'), [], undefined)
-    const old = text('checkpoint.txt')
+    const readFixtureFile = (name: string): string => readFileSync(join(home, name), 'utf8')
+    const key = createTrustedKeyLookup(readFixtureFile('key.pem'), [], undefined)
+    const oldCheckpoint = readFixtureFile('checkpoint.txt')
     for (const name of ['export.ndjson', 'export-of-show.ndjson']) {
       const lines = readExportLines(createReadStream(join(home, name)))
       expect(key.ok && (await verifyExport(lines, { trust: key.trust }))).toMatchObject({ ok: true })
     }
-    const size = old.split('\n')[1]
-    expect(await ask({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}&to=${size}` })).toMatchObject({ status: 200 })
+    const size = oldCheckpoint.split('\n')[1]
+    expect(await sendRequest({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}&to=${size}` })).toMatchObject({
+      status: 200,
+    })
   })
 
   it('accepts every sandbox control request that the old release accepted', async () => {
@@ -300,14 +320,14 @@ describe.each(releases)('the service, on a data directory from release $release'
   })
 
   it('still exposes every metric that the old release exposed', async () => {
-    const { answer } = await ask({ method: 'GET', path: '/metrics' })
-    expect(uncorrected(findMetricBreaks(offered.metrics, parseMetrics(answer as string)))).toEqual([])
+    const { answer } = await sendRequest({ method: 'GET', path: '/metrics' })
+    expect(withoutCorrections(findMetricBreaks(offered.metrics, parseMetrics(answer as string)))).toEqual([])
   })
 
-  it('does not create a second ledger in the directory when the settings specify no store', async () => {
-    const refused = await start({ EVENT_STORE_URL: `sqlite:${join(home, 'elsewhere.db')}` }).catch((error: unknown) => error)
-    expect(refused).toBeInstanceOf(SettingsError)
-    expect((refused as Error).message).toMatch(/EVENT_STORE_URL names no ledger yet/)
+  it('fails to start instead of creating a second ledger when EVENT_STORE_URL names a file that does not exist', async () => {
+    const startupError = await start({ EVENT_STORE_URL: `sqlite:${join(home, 'elsewhere.db')}` }).catch((error: unknown) => error)
+    expect(startupError).toBeInstanceOf(SettingsError)
+    expect((startupError as Error).message).toMatch(/EVENT_STORE_URL names no ledger yet/)
     expect(existsSync(join(home, 'elsewhere.db'))).toBe(false)
   })
 })

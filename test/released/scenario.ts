@@ -24,10 +24,11 @@ export interface RecordedResponse {
 }
 
 /** Routes to skip: those that return non-JSON, stream forever, return prose, or count from process start. */
-const unasked =
+const skippedRoutes =
   /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(export|report|public-key$)))/
 /** Routes whose response values change over time. */
-const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
+const volatileRoutes =
+  /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
 
 /**
  * Exercises a release through its API and its sandbox only. The scenario includes commands with idempotency keys and on behalf of
@@ -36,11 +37,16 @@ const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|a
  * and the exports with the material to verify them
  */
 export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }: Release): Promise<Record<string, string>> => {
-  const ask = async (method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<RecordedResponse> => {
-    const type = body && { 'Content-Type': 'application/json' }
+  const sendRequest = async (
+    method: string,
+    path: string,
+    body?: object,
+    headers: Record<string, string> = {},
+  ): Promise<RecordedResponse> => {
+    const contentTypeHeader = body && { 'Content-Type': 'application/json' }
     const response = await fetch(url + path, {
       method,
-      headers: { Authorization: `Bearer ${key}`, ...type, ...headers },
+      headers: { Authorization: `Bearer ${key}`, ...contentTypeHeader, ...headers },
       ...(body && { body: JSON.stringify(body) }),
     })
     const text = await response.text()
@@ -48,84 +54,86 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
     return { method, path, headers, ...(body && { body }), status: response.status, answer: isJson ? JSON.parse(text) : text }
   }
   const commands: RecordedResponse[] = []
-  const command = async (method: string, path: string, body?: object, onBehalfOf?: string): Promise<void> => {
+  const sendCommand = async (method: string, path: string, body?: object, onBehalfOf?: string): Promise<void> => {
     const headers = { 'Idempotency-Key': `key-${commands.length}`, ...(onBehalfOf !== undefined && { 'On-Behalf-Of': onBehalfOf }) }
-    const answer = await ask(method, path, body, { ...headers, Prefer: 'wait=5' })
-    if (answer.status >= 300) {
-      throw new Error(`${method} ${path}: ${JSON.stringify(answer.answer)}`)
+    const response = await sendRequest(method, path, body, { ...headers, Prefer: 'wait=5' })
+    if (response.status >= 300) {
+      throw new Error(`${method} ${path}: ${JSON.stringify(response.answer)}`)
     }
-    commands.push({ ...answer, headers })
+    commands.push({ ...response, headers })
   }
-  const controls: Pick<RecordedResponse, 'method' | 'path' | 'body'>[] = []
-  const control = async (method: string, name: string, body: object): Promise<number> => {
+  const controlRequests: Pick<RecordedResponse, 'method' | 'path' | 'body'>[] = []
+  const sendControlRequest = async (method: string, name: string, body: object): Promise<number> => {
     const path = `/_sandbox/${name}`
     const headers = { 'Content-Type': 'application/json' }
     const { status } = await fetch(sandbox + path, { method, headers, body: JSON.stringify(body) })
     if (status === 200) {
-      controls.push({ method, path, body })
+      controlRequests.push({ method, path, body })
     }
     return status
   }
   /** Simulates an action that a client app takes directly at the vendor. */
-  const act = async (account: string, action: string, more: object): Promise<void> => {
-    const given = { account, roomId: 'show', ...more }
-    // The field has two names, and each release accepts at least one of them.
+  const act = async (account: string, action: string, overrides: object): Promise<void> => {
+    const fields = { account, roomId: 'show', ...overrides }
+    // The field is named `action` or `deed`, depending on the release.
     if (
-      (await control('POST', 'act', { ...given, action })) !== 200 &&
-      (await control('POST', 'act', { ...given, deed: action })) !== 200
+      (await sendControlRequest('POST', 'act', { ...fields, action })) !== 200 &&
+      (await sendControlRequest('POST', 'act', { ...fields, deed: action })) !== 200
     ) {
       throw new Error(`${account} cannot ${action}`)
     }
   }
-  const callback = async (name: string, body: object): Promise<void> => {
+  const sendCallback = async (name: string, body: object): Promise<void> => {
     const time = String(Math.floor(Date.now() / 1000))
     const sign = createHash('sha256')
       .update(readToken() + time)
       .digest('hex')
     const query = new URLSearchParams({ SdkAppid: '1400000000', CallbackCommand: name, contenttype: 'json', RequestTime: time, Sign: sign })
-    const { status } = await ask('POST', `/callbacks/live?${query}`, { CallbackCommand: name, ...body })
+    const { status } = await sendRequest('POST', `/callbacks/live?${query}`, { CallbackCommand: name, ...body })
     if (status !== 200) {
       throw new Error(`callback ${name}: ${status}`)
     }
   }
 
-  const show = { roomId: 'show', seatTemplate: 'Karaoke', owner: 'anna' }
-  await command('POST', '/v1/rooms', { ...show, roomName: 'The show', reason: 'Monday' }, 'Mia Chen')
-  await command('PATCH', '/v1/rooms/show', { roomName: 'The great show', category: [1, 4], notice: 'At seven' })
-  await command('PUT', '/v1/rooms/show/owner', { newOwner: 'ben', reason: 'anna is ill' }, 'Mia Chen')
-  await command('DELETE', '/v1/rooms/show?reason=over', undefined, 'Noah')
+  const showRoom = { roomId: 'show', seatTemplate: 'Karaoke', owner: 'anna' }
+  await sendCommand('POST', '/v1/rooms', { ...showRoom, roomName: 'The show', reason: 'Monday' }, 'Mia Chen')
+  await sendCommand('PATCH', '/v1/rooms/show', { roomName: 'The great show', category: [1, 4], notice: 'At seven' })
+  await sendCommand('PUT', '/v1/rooms/show/owner', { newOwner: 'ben', reason: 'anna is ill' }, 'Mia Chen')
+  await sendCommand('DELETE', '/v1/rooms/show?reason=over', undefined, 'Noah')
   await sleep(1100)
-  await command('POST', '/v1/rooms', { ...show, owner: '144115216631667826' })
-  await control('PUT', 'faults', { drop: 1 })
+  await sendCommand('POST', '/v1/rooms', { ...showRoom, owner: '144115216631667826' })
+  await sendControlRequest('PUT', 'faults', { drop: 1 })
   await act('144115216631667826', 'transferOwner', { newOwner: 'carla' })
   // No callback arrives, so the service confirms this operation by querying the vendor.
-  await command('PATCH', '/v1/rooms/show', { roomName: 'Unheard' }, 'Mia Chen')
-  await control('PUT', 'faults', { delayMs: 1500 })
+  await sendCommand('PATCH', '/v1/rooms/show', { roomName: 'Unheard' }, 'Mia Chen')
+  await sendControlRequest('PUT', 'faults', { delayMs: 1500 })
   await act('carla', 'rename', { roomName: 'Heard late' })
-  await control('PUT', 'faults', { duplicate: 1 })
+  await sendControlRequest('PUT', 'faults', { duplicate: 1 })
   await act('carla', 'rename', { roomName: 'Heard in time' })
   await act('carla', 'transferOwner', { newOwner: 'dora' })
-  await control('PUT', 'faults', {})
-  await callback('Live.CallbackAfterSomethingNew', { RoomId: 'show', EventTime: Date.now() })
-  await callback('Live.CallbackAfterChangeOwner', { RoomId: 'show', EventTime: Date.now() })
+  await sendControlRequest('PUT', 'faults', {})
+  await sendCallback('Live.CallbackAfterSomethingNew', { RoomId: 'show', EventTime: Date.now() })
+  await sendCallback('Live.CallbackAfterChangeOwner', { RoomId: 'show', EventTime: Date.now() })
   await sleep(2500)
 
-  await ask('PUT', '/v1/consumers/warehouse', { from: 'start' })
-  const page = (await ask('GET', '/v1/consumers/warehouse/events?limit=5')).answer as { cursor: string }
-  await ask('POST', '/v1/consumers/warehouse/ack', page)
+  await sendRequest('PUT', '/v1/consumers/warehouse', { from: 'start' })
+  const page = (await sendRequest('GET', '/v1/consumers/warehouse/events?limit=5')).answer as { cursor: string }
+  await sendRequest('POST', '/v1/consumers/warehouse/ack', page)
   if ('/v1/webhooks/{name}' in paths) {
-    // Nothing listens at this address.
-    await ask('PUT', '/v1/webhooks/hook', { url: 'https://127.0.0.1:9/events', from: 'now' })
-    await ask('POST', '/v1/webhooks/hook/pause')
+    // Nothing listens at this URL.
+    await sendRequest('PUT', '/v1/webhooks/hook', { url: 'https://127.0.0.1:9/events', from: 'now' })
+    await sendRequest('POST', '/v1/webhooks/hook/pause')
   }
-  const { items: entries } = (await ask('GET', '/v1/rooms/show/history')).answer as { items: { eventId: string; recordedAt: string }[] }
-  const { items: anomalies } = (await ask('GET', '/v1/audit/anomalies')).answer as { items: { kind: string; eventIds: string[] }[] }
+  const { items: entries } = (await sendRequest('GET', '/v1/rooms/show/history')).answer as {
+    items: { eventId: string; recordedAt: string }[]
+  }
+  const { items: anomalies } = (await sendRequest('GET', '/v1/audit/anomalies')).answer as { items: { kind: string; eventIds: string[] }[] }
   const [{ kind, eventIds }] = anomalies as [{ kind: string; eventIds: string[] }]
-  await ask('POST', `/v1/audit/anomalies/${eventIds.at(-1)!}/reviews`, { note: 'Asked carla: it was her', kind })
-  await ask('GET', '/v1/consumers/warehouse/events?limit=500')
+  await sendRequest('POST', `/v1/audit/anomalies/${eventIds.at(-1)!}/reviews`, { note: 'Asked carla: it was her', kind })
+  await sendRequest('GET', '/v1/consumers/warehouse/events?limit=500')
 
-  const { items: erasures } = (await ask('GET', '/v1/erasures')).answer as { items: { erasureId: string }[] }
-  const known: Readonly<Record<string, string>> = {
+  const { items: erasures } = (await sendRequest('GET', '/v1/erasures')).answer as { items: { erasureId: string }[] }
+  const pathParameters: Readonly<Record<string, string>> = {
     erasureId: erasures[0]!.erasureId,
     roomId: 'show',
     account: 'ben',
@@ -135,57 +143,63 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
     version: '1',
     slug: 'room-destroyed',
   }
-  const answers: RecordedResponse[] = []
-  const question = async (path: string): Promise<RecordedResponse> => {
-    const answer = await ask('GET', path)
-    if (answer.status === 200) {
-      answers.push({ ...answer, isPassing: passing.test(path) })
+  const responses: RecordedResponse[] = []
+  const recordResponse = async (path: string): Promise<RecordedResponse> => {
+    const response = await sendRequest('GET', path)
+    if (response.status === 200) {
+      responses.push({ ...response, isPassing: volatileRoutes.test(path) })
     }
-    return answer
+    return response
   }
   for (const [route, { get }] of Object.entries(paths)) {
-    if (!get || unasked.test(route)) {
+    if (!get || skippedRoutes.test(route)) {
       continue
     }
-    const path = route.replaceAll(/\{(\w+)\}/g, (_, name: string) => known[name] ?? (route.includes('consumers') ? 'warehouse' : 'hook'))
-    await question(path)
-    if (passing.test(path) || !get.parameters?.some(({ name }) => name === 'limit')) {
+    const path = route.replaceAll(
+      /\{(\w+)\}/g,
+      (_, name: string) => pathParameters[name] ?? (route.includes('consumers') ? 'warehouse' : 'hook'),
+    )
+    await recordResponse(path)
+    if (volatileRoutes.test(path) || !get.parameters?.some(({ name }) => name === 'limit')) {
       continue
     }
     // Record the cursors too, because they must stay valid in later versions.
-    const { nextCursor, cursor = nextCursor } = (await question(`${path}?limit=1`)).answer as Record<string, string | null | undefined>
+    const { nextCursor, cursor = nextCursor } = (await recordResponse(`${path}?limit=1`)).answer as Record<
+      string,
+      string | null | undefined
+    >
     if (cursor) {
-      await question(`${path}?limit=2&${route === '/v1/events' ? 'after' : 'cursor'}=${encodeURIComponent(cursor)}`)
+      await recordResponse(`${path}?limit=2&${route === '/v1/events' ? 'after' : 'cursor'}=${encodeURIComponent(cursor)}`)
     }
   }
   const time = entries[2]!.recordedAt
-  for (const part of ['', '/history', '/owners']) {
+  for (const suffix of ['', '/history', '/owners']) {
     for (const query of [`at=${time}`, `knownAt=${time}`]) {
-      await question(`/v1/rooms/show${part}?${query}`)
+      await recordResponse(`/v1/rooms/show${suffix}?${query}`)
     }
   }
-  await question('/v1/rooms/show/history?include=operations&order=desc')
+  await recordResponse('/v1/rooms/show/history?include=operations&order=desc')
   for (const by of ['owner', 'day', 'room']) {
-    await question(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
+    await recordResponse(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
   }
-  for (const part of ['', '/history', '/owners']) {
-    await question(`/v1/rooms/live_erased%3A1${part}`)
+  for (const suffix of ['', '/history', '/owners']) {
+    await recordResponse(`/v1/rooms/live_erased%3A1${suffix}`)
   }
-  await question(`/v1/audit/anomalies?kind=${kind}`)
-  await question('/v1/consumers/warehouse/events?limit=500')
-  const { items: problems = [] } = (await ask('GET', '/problems')).answer as { items?: { type: string }[] }
+  await recordResponse(`/v1/audit/anomalies?kind=${kind}`)
+  await recordResponse('/v1/consumers/warehouse/events?limit=500')
+  const { items: problems = [] } = (await sendRequest('GET', '/problems')).answer as { items?: { type: string }[] }
   for (const { type } of problems) {
-    answers.push({ ...(await ask('GET', type)), answer: {} })
+    responses.push({ ...(await sendRequest('GET', type)), answer: {} })
   }
 
-  const text = async (path: string): Promise<string> => (await ask('GET', path)).answer as string
+  const fetchText = async (path: string): Promise<string> => (await sendRequest('GET', path)).answer as string
   return {
     'commands.json': JSON.stringify(commands),
-    'controls.json': JSON.stringify(controls),
-    'answers.json': JSON.stringify(answers),
-    'checkpoint.txt': await text('/v1/audit/checkpoints/latest'),
-    'key.pem': await text('/v1/audit/public-key'),
-    'export.ndjson': await text('/v1/audit/export'),
-    'export-of-show.ndjson': await text('/v1/audit/export?roomId=show'),
+    'controls.json': JSON.stringify(controlRequests),
+    'answers.json': JSON.stringify(responses),
+    'checkpoint.txt': await fetchText('/v1/audit/checkpoints/latest'),
+    'key.pem': await fetchText('/v1/audit/public-key'),
+    'export.ndjson': await fetchText('/v1/audit/export'),
+    'export-of-show.ndjson': await fetchText('/v1/audit/export?roomId=show'),
   }
 }

@@ -20,25 +20,25 @@ export const by = { kind: 'apiKey', id: 'dpo' } as const
 export const quickRetries = { initialMs: 5, maxMs: 20 }
 export const soon = { interval: 10, timeout: 30_000 }
 
-/** Opens a store. `events` returns only what is written from now on, because the runs on a real server share it. */
+/** Opens a store. The fixture reads only events written after this call, because test runs on a real server share the store. */
 export const openFixture = async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
-  const testStore = await openTestStore(folder)
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
+  const testStore = await openTestStore(directory)
   const connect = async (): Promise<EventStore> => (await openEventStoreDb({ connectionString: testStore.url })).store
-  const store = await (engineUnderTest === 'sqlite' ? openSqliteEventStore(join(folder, 'room-ledger.db')) : connect())
+  const store = await (engineUnderTest === 'sqlite' ? openSqliteEventStore(join(directory, 'room-ledger.db')) : connect())
   const after = await store.head()
-  const stopping = new AbortController()
+  const shutdownController = new AbortController()
   const ledger = createRoomLedger(store, stamp)
-  const unique = randomBytes(6).toString('hex')
+  const uniqueSuffix = randomBytes(6).toString('hex')
   let second = 0
   let isClosed = false
   const close = async (): Promise<void> => {
     if (!isClosed) {
       isClosed = true
-      stopping.abort()
+      shutdownController.abort()
       await store.close()
       await testStore.close()
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     }
   }
   onTestFinished(close)
@@ -59,20 +59,38 @@ export const openFixture = async () => {
   const append = (stream: string, type: string, data: JsonObject) => store.append(stream, [createNonRoomEvent(type, data, now())], 'any')
   const events = async (): Promise<RecordedEvent[]> => {
     await store.syncRewrites?.()
-    const all = await Array.fromAsync(store.readAll({ after }))
-    // A server keeps the output of its projections until it is migrated. The service does not read it for rewritten rooms.
-    return all.filter(({ stream }) => !projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix)))
+    const allEvents = await Array.fromAsync(store.readAll({ after }))
+    // A server keeps its projection output until it is migrated. The service does not read that output for rewritten rooms.
+    return allEvents.filter(({ stream }) => !projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix)))
   }
 
-  /** Replaces the derived files and the caches, and records what it was told to erase. */
+  /** Records the calls to the fake derived file below, which replaces the real derived files and caches. */
   const forgotten = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
   const derivedFile = {
     rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => forgotten.streams.add(stream)),
     rebuild: async () => void (forgotten.isRebuilt = true),
     compact: async () => void (forgotten.isCompacted = true),
   }
-  const parts = { stamp, derivedFiles: [derivedFile], onRewritten: () => undefined, shutdownSignal: stopping.signal, logger: silentLogger }
-  return { folder, store, unique, account: `xyzzy${unique}`, parts, forgotten, recordFact, recordLife, append, events, close }
+  const dependencies = {
+    stamp,
+    derivedFiles: [derivedFile],
+    onRewritten: () => undefined,
+    shutdownSignal: shutdownController.signal,
+    logger: silentLogger,
+  }
+  return {
+    folder: directory,
+    store,
+    unique: uniqueSuffix,
+    account: `xyzzy${uniqueSuffix}`,
+    parts: dependencies,
+    forgotten,
+    recordFact,
+    recordLife,
+    append,
+    events,
+    close,
+  }
 }
 export type Fixture = Awaited<ReturnType<typeof openFixture>>
 
@@ -81,12 +99,12 @@ export const textOf = (events: readonly RecordedEvent[]): string =>
 
 /** Checks that the `SubjectErased` events cover each erased event exactly once. */
 export const expectRecorded = (events: readonly RecordedEvent[], count: number): void => {
-  const erased = events
+  const erasedHashes = events
     .filter(({ metadata }) => 'erasure' in metadata)
     .map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64'))
-  const recorded = events.flatMap(({ metadata }) => (metadata['remains'] as string[] | undefined) ?? [])
-  expect(erased).toHaveLength(count)
-  expect(recorded.toSorted()).toEqual(erased.toSorted())
+  const recordedHashes = events.flatMap(({ metadata }) => (metadata['remains'] as string[] | undefined) ?? [])
+  expect(erasedHashes).toHaveLength(count)
+  expect(recordedHashes.toSorted()).toEqual(erasedHashes.toSorted())
 }
 
 /** Runs the scenario once for each write, with a fault at that write. @returns the number of writes */

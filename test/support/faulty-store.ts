@@ -11,13 +11,13 @@ export interface WriteFault {
 
 /** Wraps a store so that one of its appends, rewrites, and compactions fails. */
 export const withWriteFault = (store: EventStore, { write, when, isLasting = false }: WriteFault) => {
-  let writes = 0
+  let writeCount = 0
   let isBroken = isLasting
   const wrap =
     <Args extends unknown[], Result>(perform: (...args: Args) => Promise<Result>) =>
     async (...args: Args): Promise<Result> => {
-      writes += 1
-      if (writes !== write && !(isBroken && writes > write)) {
+      writeCount += 1
+      if (writeCount !== write && !(isBroken && writeCount > write)) {
         return perform(...args)
       }
       if (when === 'after') {
@@ -31,5 +31,5 @@ export const withWriteFault = (store: EventStore, { write, when, isLasting = fal
     rewrite: wrap(store.rewrite!),
     ...(store.compact && { compact: wrap(store.compact) }),
   }
-  return { faultyStore, hasFailed: (): boolean => writes >= write, repair: (): void => void (isBroken = false) }
+  return { faultyStore, hasFailed: (): boolean => writeCount >= write, repair: (): void => void (isBroken = false) }
 }

@@ -5,7 +5,10 @@ import request, { type Response, type Test } from 'supertest'
 
 type Json = { readonly [name: string]: Json }
 
-/** Parses the description so that undocumented fields fail validation. The published one allows them, because clients must expect new fields. */
+/**
+ * Parses the OpenAPI description so that undocumented fields fail validation. The published description allows them, because
+ * clients must expect new fields.
+ */
 const parseWithClosedSchemas = (text: string): Json =>
   JSON.parse(text, (_, value) =>
     value?.type && value.properties && value.additionalProperties === undefined ? { ...value, additionalProperties: false } : value,

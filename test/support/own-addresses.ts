@@ -24,12 +24,12 @@ const rejectExternalAddress = (socket: Socket, address = ''): void => {
 }
 
 type Connect = (this: Socket, ...args: unknown[]) => Socket
-type Normalized = readonly [options: { readonly host?: string }, ...unknown[]]
-const { _normalizeArgs: normalize } = net as unknown as { readonly _normalizeArgs: (args: readonly unknown[]) => Normalized }
+type NormalizedArgs = readonly [options: { readonly host?: string }, ...unknown[]]
+const { _normalizeArgs: normalize } = net as unknown as { readonly _normalizeArgs: (args: readonly unknown[]) => NormalizedArgs }
 const originalConnect = Socket.prototype.connect as Connect
 const guardedConnect: Connect = function (...args) {
   // Node may pass arguments that are already normalized. It aborts the connection if the socket is destroyed before the next step.
-  const [{ host }] = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args)
+  const [{ host }] = Array.isArray(args[0]) ? (args[0] as unknown as NormalizedArgs) : normalize(args)
   this.on('lookup', (_error, address) => rejectExternalAddress(this, address))
   originalConnect.apply(this, args)
   rejectExternalAddress(this, host)

@@ -30,7 +30,7 @@ export const serve = (cwd: string, env: Readonly<Record<string, string>>): Progr
 
 const preloadFlags = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
-  // Use the bundled copy, because stripping its types would take Node as long as starting up.
+  // Use the bundled copy, because stripping the source's types would double Node's startup time.
   join(built, 'dist/test/support/own-addresses.js'),
 ].map((file) => `--import=${file}`)
 

@@ -48,7 +48,7 @@ export const startReceiver = async (
   return {
     url: `http://127.0.0.1:${port}/events`,
     deliveries,
-    /** Stops listening, so that connections are refused until `listenAgain` is called. */
+    /** Stops listening, so that connections are refused until the receiver is told to listen again. */
     refuse: close,
     listenAgain: (): Promise<void> => listen(port),
     close,

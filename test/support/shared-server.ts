@@ -8,7 +8,7 @@ import { callProgram } from './call-program.js'
 import { settingsFor } from './settings-for.js'
 import { createWorld, eventually, type World } from './world.js'
 
-/** An administrator's URL of a real server with TLS. The tests create a user and change the default ACLs, so the server must be disposable. */
+/** The admin URL of a real server with TLS. The tests create a user and change the default ACLs, so the server must be disposable. */
 const realAdminUrl = process.env['TEST_SECURE_EVENTSTORE_URL']
 
 const ledgerUser = { loginName: 'ledger', fullName: 'Room Ledger', groups: ['$ops'], password: 'ledgerpw' }
@@ -130,26 +130,28 @@ export type SharedServer = Awaited<ReturnType<typeof startSharedServer>>
 
 type Template = Awaited<ReturnType<SharedServer['readFirst']>>
 
-const json = (type: string, data: unknown, metadata?: unknown): EventData =>
+const createJsonEvent = (type: string, data: unknown, metadata?: unknown): EventData =>
   jsonEvent({ type, data: data as never, metadata: metadata as never })
-const binary = (type: string, content: string): EventData =>
+const createBinaryEvent = (type: string, content: string): EventData =>
   binaryEvent({ type, data: Buffer.from(content, 'latin1'), metadata: Buffer.from([255, 0]) })
 
 /** Builds events that the ledger cannot have written. Some imitate a real `RoomCreated` event. */
 export const foreignEvents: Readonly<Record<string, (template: Template) => EventData>> = {
-  "another program's RoomCreated": () => json('RoomCreated', { hotel: 'x' }),
-  'an unknown type': ({ metadata }) => json('RoomCleaned', { operationId: 7 }, metadata),
-  'a binary body': () => binary('OwnerChanged', '\xff\x00'),
-  'an array body': ({ metadata }) => json('RoomUpdated', [1, 2], metadata),
-  'a string body': ({ metadata }) => json('RoomDestroyed', 'gone', metadata),
-  'array metadata': ({ data }) => json('RoomCreated', data, ['a']),
-  'a high schema version without our metadata': () => json('RoomCreated', {}, { schema: 9, recordedAt: '2999-01-01T00:00:00.000Z' }),
-  'an owner that is an object': ({ data, metadata }) => json('OwnerChanged', { roomId: data['roomId'], to: { name: 'eve' } }, metadata),
+  "another program's RoomCreated": () => createJsonEvent('RoomCreated', { hotel: 'x' }),
+  'an unknown type': ({ metadata }) => createJsonEvent('RoomCleaned', { operationId: 7 }, metadata),
+  'a binary body': () => createBinaryEvent('OwnerChanged', '\xff\x00'),
+  'an array body': ({ metadata }) => createJsonEvent('RoomUpdated', [1, 2], metadata),
+  'a string body': ({ metadata }) => createJsonEvent('RoomDestroyed', 'gone', metadata),
+  'array metadata': ({ data }) => createJsonEvent('RoomCreated', data, ['a']),
+  'a high schema version without our metadata': () =>
+    createJsonEvent('RoomCreated', {}, { schema: 9, recordedAt: '2999-01-01T00:00:00.000Z' }),
+  'an owner that is an object': ({ data, metadata }) =>
+    createJsonEvent('OwnerChanged', { roomId: data['roomId'], to: { name: 'eve' } }, metadata),
   'admins that are not a list': ({ data, metadata }) =>
-    json('RoomAdminsChanged', { roomId: data['roomId'], change: 'add', admins: 5 }, metadata),
-  'an invalid time': ({ data, metadata }) => json('RoomCreated', data, { ...metadata, occurredAt: 'yesterday' }),
-  "another room's ID": ({ data, metadata }) => json('RoomCreated', { ...data, roomId: 'elsewhere', owner: 'eve' }, metadata),
+    createJsonEvent('RoomAdminsChanged', { roomId: data['roomId'], change: 'add', admins: 5 }, metadata),
+  'an invalid time': ({ data, metadata }) => createJsonEvent('RoomCreated', data, { ...metadata, occurredAt: 'yesterday' }),
+  "another room's ID": ({ data, metadata }) => createJsonEvent('RoomCreated', { ...data, roomId: 'elsewhere', owner: 'eve' }, metadata),
   'a request without a requester': ({ data, metadata }) =>
-    json('RoomUpdateRequested', { roomId: data['roomId'], operationId: 'x' }, metadata),
-  'a link': () => binary('$>', '0@ledger'),
+    createJsonEvent('RoomUpdateRequested', { roomId: data['roomId'], operationId: 'x' }, metadata),
+  'a link': () => createBinaryEvent('$>', '0@ledger'),
 }

@@ -3,7 +3,7 @@ import { readCpuTimeMs } from './process-stats.js'
 import { callWith } from './settings-for.js'
 import { type Program } from './program.js'
 
-/** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup work does not skew a measurement. */
+/** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup does not skew measurements. */
 export const waitUntilServiceIdle = async (program: Program, url: string, secret: string, timeoutMs = 900_000): Promise<void> => {
   const call = callWith(secret)
   const isBusy = async (): Promise<boolean> => {

@@ -44,7 +44,7 @@ describe('the service on an EventStoreDB cluster that loses its leader', () => {
         pollOptions,
       )
       .toEqual(['Running', 'Running'])
-    const history = () => world.api('get', '/v1/rooms/lasting/history?limit=100')
-    await expect.poll(async () => (await history()).body.items?.length, pollOptions).toBe(30)
+    const getHistory = () => world.api('get', '/v1/rooms/lasting/history?limit=100')
+    await expect.poll(async () => (await getHistory()).body.items?.length, pollOptions).toBe(30)
   })
 })

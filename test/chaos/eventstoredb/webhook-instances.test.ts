@@ -31,10 +31,10 @@ afterAll(async () => {
 it('only one of two instances delivers webhooks, and the other takes over without losing events', async () => {
   const { callback } = createChaosClients(environment)
   const roomId = `${environment.run}-followed`
-  const receivedRevisions = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
+  const getReceivedRevisions = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
   const sendCallbacks = async (count: number): Promise<void> => {
     for (let n = 0; n < count; n += 1) {
-      const RoomInfo = { RoomId: roomId, RoomName: `name ${n} ${receivedRevisions().length}` }
+      const RoomInfo = { RoomId: roomId, RoomName: `name ${n} ${getReceivedRevisions().length}` }
       const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo }
       expect(await callback(body)).toBe(true)
     }
@@ -43,7 +43,7 @@ it('only one of two instances delivers webhooks, and the other takes over withou
   const body = JSON.stringify({ url: receiver.url, roomId, from: 'now' })
   expect((await fetch(`${environment.next()}/v1/webhooks/shared`, { method: 'PUT', headers, body })).status).toBe(201)
   await sendCallbacks(20)
-  await eventually(() => receivedRevisions().length === 20)
+  await eventually(() => getReceivedRevisions().length === 20)
 
   const hasAttempts = await Promise.all(
     instances.map(async ({ url }) => (await (await fetch(`${url}/metrics`)).text()).includes('room_ledger_webhook_attempts_total{')),
@@ -51,6 +51,6 @@ it('only one of two instances delivers webhooks, and the other takes over withou
   expect(hasAttempts.toSorted()).toEqual([false, true])
   await instances[hasAttempts.indexOf(true)]!.kill()
   await sendCallbacks(20)
-  await eventually(() => new Set(receivedRevisions()).size === 40)
-  expect([...new Set(receivedRevisions())]).toEqual(Array.from({ length: 40 }, (_, revision) => revision))
+  await eventually(() => new Set(getReceivedRevisions()).size === 40)
+  expect([...new Set(getReceivedRevisions())]).toEqual(Array.from({ length: 40 }, (_, revision) => revision))
 })

@@ -61,7 +61,7 @@ describe('a service that starts with damaged files', () => {
     expect(program.stdout()).toBe('')
   })
 
-  it('reports a corrupted read-model database and returns the same API responses as before the corruption', async () => {
+  it('reports corrupted read-model databases and rebuilds them from the event log', async () => {
     const roomId = await createLedger()
     for (const name of ['derived/directory.db', 'derived/audit.db']) {
       await flipBit(name)

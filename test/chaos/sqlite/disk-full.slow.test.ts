@@ -45,7 +45,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
 
   const startedAt = 1_700_000_000_000
   const call = (method: string, path: string, body?: object) => callWith(secret)(`${url}${path}`, method, body)
-  const readinessStatus = async (): Promise<number> => (await call('GET', '/health/ready')).status
+  const getReadinessStatus = async (): Promise<number> => (await call('GET', '/health/ready')).status
   const send = async (n: number) => {
     const { body } = buildLoadCallback(rooms, n, startedAt)
     const RequestTime = String(Math.floor(Date.now() / 1000))
@@ -74,7 +74,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
       expect(await sendNext()).toMatchObject({ status: 200 })
     }
 
-    expect(await readinessStatus()).toBe(200)
+    expect(await getReadinessStatus()).toBe(200)
     disk.fill(program.pid)
     // Writes that still fit in the write-ahead log are durable as usual.
     const response = await eventually(sendNext, ({ status }) => status !== 200)
@@ -90,10 +90,10 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
       expect(await call('GET', path)).toMatchObject({ status: 200 })
     }
     expect(await call('GET', '/health/live')).toMatchObject({ status: 200 })
-    await eventually(readinessStatus, (status) => status === 503)
+    await eventually(getReadinessStatus, (status) => status === 503)
 
     disk.free(program.pid)
-    await eventually(readinessStatus, (status) => status === 200)
+    await eventually(getReadinessStatus, (status) => status === 200)
     await eventually(sendNext, ({ status }) => status === 200)
     expect(await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).toMatchObject({ status: 202 })
     // The search index and the projections were also on the full disk.

@@ -42,10 +42,10 @@ it('the read-model worker thread restarts after repeated crashes without missing
   program = serve(directory, { ...settingsFor(directory), NODE_OPTIONS: `--import ${pathToFileURL(join(directory, 'injected.mjs')).href}` })
   const url = await urlOf(program)
   const vendor = createCallbackClient(url, 4)
-  let sent = 0
+  let sentCount = 0
   const send = async (): Promise<void> => {
-    for (const end = sent + callbacksPerRound; sent < end; sent += 1) {
-      await vendor.send(buildLoadCallback(rooms, sent, startedAt).body)
+    for (const end = sentCount + callbacksPerRound; sentCount < end; sentCount += 1) {
+      await vendor.send(buildLoadCallback(rooms, sentCount, startedAt).body)
     }
   }
   for (let round = 0; round < 3; round += 1) {
@@ -63,7 +63,7 @@ it('the read-model worker thread restarts after repeated crashes without missing
   }
   await vendor.close()
 
-  const rounds = sent / rooms
+  const rounds = sentCount / rooms
   // The last crash may be logged after the thread has already caught up.
   await eventually(
     () => call(`${url}/v1/rooms?owner=owner-${rounds - 1}`, 'GET'),

@@ -86,16 +86,16 @@ export const createAlterations = (origin: string): Readonly<Record<string, Alter
     },
     'another key': (file, random) => {
       const footer = parseFooter(file)
-      const noteBody = (note: string): string => note.slice(0, note.lastIndexOf('\n\n') + 1)
+      const getNoteBody = (note: string): string => note.slice(0, note.lastIndexOf('\n\n') + 1)
       const resignedFooter = {
         ...footer,
-        checkpoint: signNote(noteBody(footer.checkpoint), otherKey),
-        seal: signNote(noteBody(footer.seal!), otherKey),
+        checkpoint: signNote(getNoteBody(footer.checkpoint), otherKey),
+        seal: signNote(getNoteBody(footer.seal!), otherKey),
       }
       const expectedOutput = new RegExp(`on line ${file.count} is not signed by the provided key`)
       const line = pickEventLine(file, random)
-      const forged = random() < 0.5 ? file.line(line) : forgeRow(parseRow(file, line), random)
-      const pieces = [file.between(1, line), forged, file.between(line + 1, file.count), toJsonLine(resignedFooter)]
+      const eventLine = random() < 0.5 ? file.line(line) : forgeRow(parseRow(file, line), random)
+      const pieces = [file.between(1, line), eventLine, file.between(line + 1, file.count), toJsonLine(resignedFooter)]
       return { pieces, expectedOutput, description: 'signed by another key' }
     },
     'first line': (file, random) => {

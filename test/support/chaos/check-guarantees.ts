@@ -69,22 +69,22 @@ const checkCallbacks = ({ log, callbacks }: ChaosRunRecord, acknowledgedEvents: 
   const facts = groupBy(log, ({ metadata }) => (metadata['callback'] as { body?: string } | undefined)?.body)
   const violations: string[] = []
   for (const [body, exchanges] of groupBy(callbacks, ({ body }) => body)) {
-    const stored = facts.get(body) ?? []
+    const storedEvents = facts.get(body) ?? []
     const acknowledged = exchanges.filter(({ status }) => status === 200)
-    if (stored.length > 1) {
-      violations.push(`a callback appears ${stored.length} times in the log: ${body}`)
+    if (storedEvents.length > 1) {
+      violations.push(`a callback appears ${storedEvents.length} times in the log: ${body}`)
     }
-    if (acknowledged.length > 0 && stored.length === 0) {
+    if (acknowledged.length > 0 && storedEvents.length === 0) {
       violations.push(`an acknowledged callback is not in the log: ${body}`)
     }
     const unexpected = exchanges.find(({ status }) => status !== undefined && status !== 200 && status !== 503)
     if (unexpected) {
       violations.push(`a callback received the unexpected status ${unexpected.status}: ${body}`)
     }
-    if (stored.length !== 1 || acknowledged.length === 0) {
+    if (storedEvents.length !== 1 || acknowledged.length === 0) {
       continue
     }
-    const { stream, position } = stored[0]!
+    const { stream, position } = storedEvents[0]!
     const [sentAt, respondedAt] = [
       Math.min(...exchanges.map((exchange) => exchange.sentAt)),
       Math.min(...acknowledged.map((exchange) => exchange.respondedAt!)),
@@ -97,7 +97,7 @@ const checkCallbacks = ({ log, callbacks }: ChaosRunRecord, acknowledgedEvents: 
 /** Whether the connection dropped on a command without an idempotency key, so that its client cannot know if it was accepted. */
 const isLost = ({ key, operationId, statuses }: SentCommand): boolean => key === null && operationId === undefined && statuses.at(-1) === 0
 
-const commandKindOf = (type: string): string | undefined =>
+const getCommandKind = (type: string): string | undefined =>
   ({
     RoomCreationRequested: 'create-room',
     RoomUpdateRequested: 'update-room',
@@ -114,7 +114,7 @@ const checkOperations = ({ log, commands, vendorActions }: ChaosRunRecord, ackno
     ({ data }) => String(data['operationId']),
   )
   const commandsByOperation = groupBy(commands, ({ operationId }) => operationId)
-  const isNotDone = (operationId: string | undefined): boolean =>
+  const wasAcceptedButNotDone = (operationId: string | undefined): boolean =>
     operationId !== undefined && (eventsByOperation.get(operationId) ?? []).some(({ data }) => data['cause'] === 'accepted-but-not-done')
   for (const command of commands) {
     const label = `${command.kind} of ${command.roomId} (statuses ${command.statuses.join(', ')})`
@@ -122,7 +122,7 @@ const checkOperations = ({ log, commands, vendorActions }: ChaosRunRecord, ackno
       violations.push(`${label} has no operation`)
     }
     const unexpected = command.statuses.find(
-      (status) => status >= 500 && status !== 503 && !(status === 502 && isNotDone(command.operationId)),
+      (status) => status >= 500 && status !== 503 && !(status === 502 && wasAcceptedButNotDone(command.operationId)),
     )
     if (unexpected) {
       violations.push(`${label} received the unexpected status ${unexpected}`)
@@ -139,7 +139,7 @@ const checkOperations = ({ log, commands, vendorActions }: ChaosRunRecord, ackno
       continue
     }
     const [request] = events
-    if (!lostCommands.get(`${commandKindOf(request!.type)} ${String(request!.data['roomId'])}`)?.pop()) {
+    if (!lostCommands.get(`${getCommandKind(request!.type)} ${String(request!.data['roomId'])}`)?.pop()) {
       violations.push(`operation ${operationId} is in the log, but no client received its ID`)
     }
   }
@@ -157,7 +157,7 @@ const checkOperations = ({ log, commands, vendorActions }: ChaosRunRecord, ackno
     if (
       types.includes('RequestAccepted') &&
       types.includes('RequestRejected') &&
-      !(isNotDone(operationId) && wasOverwritten(command!, vendorActions))
+      !(wasAcceptedButNotDone(operationId) && wasOverwritten(command!, vendorActions))
     ) {
       violations.push(`${name} was accepted and rejected`)
     }
@@ -209,14 +209,14 @@ const checkOrder = (acknowledgedEvents: readonly AcknowledgedEvent[]): string[] 
  * room that was recreated, so identical calls belong to the same operation. Reads may be repeated.
  */
 const findDuplicateVendorCalls = ({ vendorCalls, commands }: ChaosRunRecord): string[] => {
-  const destroys = groupBy(commands, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))
-  return [...groupBy(vendorCalls, ({ path, body }) => `${apiOf(path)} ${body}`)].flatMap(([call, group]) => {
-    const allowed = call.startsWith('destroy_room') ? (destroys.get(roomIdOf(group[0]!.body)!)?.length ?? 0) : 1
-    return group.length > allowed && !call.startsWith('get_') ? [`the vendor was called ${group.length} times: ${call}`] : []
+  const destroyCommands = groupBy(commands, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))
+  return [...groupBy(vendorCalls, ({ path, body }) => `${extractVendorApi(path)} ${body}`)].flatMap(([call, group]) => {
+    const allowedCount = call.startsWith('destroy_room') ? (destroyCommands.get(extractRoomId(group[0]!.body)!)?.length ?? 0) : 1
+    return group.length > allowedCount && !call.startsWith('get_') ? [`the vendor was called ${group.length} times: ${call}`] : []
   })
 }
 
-const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
+const extractRoomId = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** A 503 must mean that the vendor was not called, because a client without a key will repeat the command. */
 const findMisleading503s = ({ commands, vendorCalls }: ChaosRunRecord): string[] =>
@@ -227,11 +227,11 @@ const findMisleading503s = ({ commands, vendorCalls }: ChaosRunRecord): string[]
     const expectedValues = [roomId, ...Object.values(body)].map((value) => JSON.stringify(value))
     const wasCalled = vendorCalls.some(
       (call) =>
-        apiOf(call.path) === vendorApi[kind] &&
+        extractVendorApi(call.path) === vendorApi[kind] &&
         call.sentAt < firstAttemptEndedAt &&
         expectedValues.every((value) => call.body.includes(value)),
     )
     return wasCalled ? [`${kind} of ${roomId} received a 503 after the vendor had been called`] : []
   })
 
-const apiOf = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path
+const extractVendorApi = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path

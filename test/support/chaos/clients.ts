@@ -4,7 +4,10 @@ import type { CommandKind } from '../steps.js'
 import { sdkAppId, token } from '../world.js'
 import type { ChaosEnvironment } from './environment.js'
 
-/** A command from the client's point of view. It is retried with the same idempotency key. Without a key, a dropped connection ends the retries. */
+/**
+ * A command from the client's point of view. It is retried with the same idempotency key. Without a key, a dropped connection
+ * ends the retries.
+ */
 export interface SentCommand {
   readonly key: string | null
   readonly kind: CommandKind
@@ -29,7 +32,7 @@ export interface VendorAction {
 /** How long a client keeps retrying, in milliseconds. */
 const retryTimeoutMs = 240_000
 
-const routeFor = (kind: CommandKind, roomId: string): readonly [method: string, path: string] => {
+const getRoute = (kind: CommandKind, roomId: string): readonly [method: string, path: string] => {
   const path = `/v1/rooms/${roomId}`
   switch (kind) {
     case 'create-room':
@@ -47,7 +50,7 @@ const routeFor = (kind: CommandKind, roomId: string): readonly [method: string, 
 export const createChaosClients = (environment: ChaosEnvironment) => {
   const vendorActions: VendorAction[] = []
   const send = async (url: string, { kind, roomId, key, body }: SentCommand, waitSeconds: number) => {
-    const [method, path] = routeFor(kind, roomId)
+    const [method, path] = getRoute(kind, roomId)
     const hasBody = kind !== 'destroy-room'
     const response = await fetch(url + path, {
       method,

@@ -122,7 +122,7 @@ const createConsumer = (environment: ChaosEnvironment) => {
     figures,
     register: () => requestWithRetry('PUT', '', { from: 'now' }),
     getStatus: async () => (await requestWithRetry('GET')).body as { lag: number },
-    /** Reads pages until `isOver` returns true, and randomly acknowledges all, part, or none of each page. */
+    /** Reads pages until `shouldStop` returns true, and randomly acknowledges all, part, or none of each page. */
     read: async (random: () => number, shouldStop: () => boolean): Promise<void> => {
       while (!shouldStop()) {
         const page = await fetchPage(`limit=${1 + Math.floor(random() * 40)}&wait=1`)

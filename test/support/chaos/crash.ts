@@ -20,7 +20,7 @@ export interface CrashOptions {
   readonly maxUptimeMs: number
 }
 
-/** Repeatedly kills the service at random times, under mixed load and with an unreliable vendor. Every fifth kill happens during startup. */
+/** Repeatedly kills the service at random times, under mixed load and with an unreliable vendor. Every fifth kill is during startup. */
 export const runCrashScenario = async ({ seed, kills, maxUptimeMs }: CrashOptions): Promise<ChaosResult> => {
   const random = createSeededRandom(seed)
   const environment = await createChaosEnvironment()

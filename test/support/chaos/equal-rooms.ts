@@ -34,12 +34,13 @@ export const findRoomDifferences = (ledger: Row, vendor: Row, deliveries: readon
   }
   const isDestroyed = vendor['status'] === 'destroyed'
   const [ledgerInfo, vendorInfo] = [(ledger['info'] ?? {}) as Row, vendor['info'] as Row]
-  const compared: (readonly [name: string, ledgerValue: unknown, vendorValue: unknown])[] = [
+  const comparisons: (readonly [name: string, ledgerValue: unknown, vendorValue: unknown])[] = [
     ['status', ledger['status'], vendor['status']],
     ['pendingOperations', ledger['pendingOperations'], []],
   ]
-  const compare = (...names: string[]): void => names.forEach((name) => compared.push([name, ledger[name], vendor[name]]))
-  const compareInfo = (names: readonly string[]): void => names.forEach((name) => compared.push([name, ledgerInfo[name], vendorInfo[name]]))
+  const compare = (...names: string[]): void => names.forEach((name) => comparisons.push([name, ledger[name], vendor[name]]))
+  const compareInfo = (names: readonly string[]): void =>
+    names.forEach((name) => comparisons.push([name, ledgerInfo[name], vendorInfo[name]]))
   if (wasDelivered('CreateRoom')) {
     compare('createdAt')
   }
@@ -55,11 +56,11 @@ export const findRoomDifferences = (ledger: Row, vendor: Row, deliveries: readon
     }
     if (wasDelivered('DestroyRoom')) {
       compare('destroyedAt', 'destroyCause')
-      compared.push(['statistics', ledger['statistics'], toCamelCaseKeys(vendor['statistics'] as Row)])
+      comparisons.push(['statistics', ledger['statistics'], toCamelCaseKeys(vendor['statistics'] as Row)])
       compareInfo(Object.keys(ledgerInfo).filter((name) => name !== 'roomType' && name !== 'notice'))
     }
   }
-  return compared.flatMap(([name, ledgerValue, vendorValue]) =>
+  return comparisons.flatMap(([name, ledgerValue, vendorValue]) =>
     isDeepStrictEqual(ledgerValue, vendorValue)
       ? []
       : [`${name} is ${JSON.stringify(ledgerValue)} in the ledger and ${JSON.stringify(vendorValue)} at the vendor`],
@@ -71,21 +72,24 @@ const toCamelCaseKeys = (totals: Row): Row =>
 
 /** Collects all of a sandbox's callback deliveries. The sandbox itself keeps only the most recent ones. */
 export const watchDeliveries = (sandbox: Sandbox) => {
-  const seen = new Set<CallbackDelivery>()
-  const collect = (): void => sandbox.deliveries().forEach((delivery) => seen.add(delivery))
+  const seenDeliveries = new Set<CallbackDelivery>()
+  const collect = (): void => sandbox.deliveries().forEach((delivery) => seenDeliveries.add(delivery))
   const timer = setInterval(collect, 100)
   return {
     /** Returns the deliveries grouped by room, in chronological order. */
     groupByRoom: (): ReadonlyMap<string, CallbackDelivery[]> => {
       collect()
-      return Map.groupBy([...seen], ({ roomId }) => roomId)
+      return Map.groupBy([...seenDeliveries], ({ roomId }) => roomId)
     },
-    all: (): readonly CallbackDelivery[] => [...seen],
+    all: (): readonly CallbackDelivery[] => [...seenDeliveries],
     stop: (): void => clearInterval(timer),
   }
 }
 
-/** Polls until nothing differs or the timeout expires, and returns the remaining differences. The room index and histories lag behind the log. */
+/**
+ * Polls until nothing differs or the timeout expires, and returns the remaining differences. Polling is needed because the room
+ * index and histories lag behind the log.
+ */
 export const waitForRemainingDifferences = async (compare: () => Promise<string[]>, timeoutMs: number): Promise<string[]> => {
   for (const deadline = Date.now() + timeoutMs; ; await delay(50)) {
     const differences = await compare()

@@ -64,22 +64,22 @@ const measure = async ({ sentAt, startedAt, timeoutMs }: MeasureMessage['measure
   for (const deadline = Date.now() + timeoutMs; countIncomplete() > 0 && Date.now() < deadline;) {
     await new Promise((resolve) => setTimeout(resolve, 50))
   }
-  const [sample, ...others] = subscribers.flatMap(({ times }) => (times ? [times] : []))
+  const [sample, ...otherSamples] = subscribers.flatMap(({ times }) => (times ? [times] : []))
   const order = sample!.map((time) => Date.parse(time) - startedAt)
   const errors = [
     ...subscribers.flatMap(({ received }, index) =>
       received === expected ? [] : [`subscriber ${index} received ${received} of ${expected} events`],
     ),
-    ...others.flatMap((times, index) =>
+    ...otherSamples.flatMap((times, index) =>
       times.join() === sample!.join() ? [] : [`sample ${index + 1} differs from sample 0 in its events or their order`],
     ),
   ].slice(0, 10)
   const latencies = new Float64Array(subscribers.reduce((sum, { received }) => sum + received, 0))
-  let filled = 0
+  let latencyCount = 0
   for (const { arrivals } of subscribers) {
     for (let pairIndex = 0, event = 0; pairIndex < arrivals.length; pairIndex += 2) {
       for (; event < arrivals[pairIndex]!; event += 1) {
-        latencies[filled++] = arrivals[pairIndex + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
+        latencies[latencyCount++] = arrivals[pairIndex + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
       }
     }
   }

@@ -40,11 +40,11 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
     const { pid } = program
     const url = await urlOf(program)
     const vendor = createCallbackClient(url, 64)
-    let sent = 0
+    let sentCount = 0
     const runPhase = async (durationSeconds: number) => {
       const sentAt = new Map<number, number>()
       const latencies = await runAtRate(rate, durationSeconds, async () => {
-        const n = sent++
+        const n = sentCount++
         sentAt.set(n, performance.timeOrigin + performance.now())
         await vendor.send(buildLoadCallback(rooms, n, startedAt).body)
       })
@@ -99,7 +99,7 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
     return {
       violations: [
         ...[warmUp, ...withSubscribers].flatMap(({ delivered }) => [...delivered.errors, ...checkOrder(delivered.order, ledger)]),
-        ...(ledger.length === sent ? [] : [`${sent} callbacks were sent, but ${ledger.length} are in the ledger`]),
+        ...(ledger.length === sentCount ? [] : [`${sentCount} callbacks were sent, but ${ledger.length} are in the ledger`]),
         ...findLoggedErrors(program.output()),
       ],
       callbacksP99,

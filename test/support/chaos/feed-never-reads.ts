@@ -61,14 +61,14 @@ export const runStalledSubscriberScenario = async ({
       return subscriber
     }
     const vendor = createCallbackClient(url, 8)
-    let sent = events
+    let sentCount = events
     let peakMb = 0
     memoryTimer = setInterval(() => (peakMb = Math.max(peakMb, residentMb(pid))), 50)
     const sendCallbacksFor = async (ms: number, shouldStop: () => boolean = () => false) => {
       const latencies: number[] = []
       for (const end = Date.now() + ms; Date.now() < end && !shouldStop(); await delay(1000 / rate)) {
         const sentAt = performance.now()
-        await vendor.send(buildLoadCallback(rooms, sent++, startedAt).body)
+        await vendor.send(buildLoadCallback(rooms, sentCount++, startedAt).body)
         latencies.push(performance.now() - sentAt)
       }
       return percentile(
@@ -126,15 +126,17 @@ export const runStalledSubscriberScenario = async ({
       slowReader.reconnect()
     }
     // If events are still missing after the timeout, the comparison with the ledger reports them.
-    await pollUntil(() => slowReader.received.length >= sent && liveReaders.every(({ received }) => received.length >= sent - events))
+    await pollUntil(
+      () => slowReader.received.length >= sentCount && liveReaders.every(({ received }) => received.length >= sentCount - events),
+    )
     await delay(300)
     await Promise.all(readers.map((subscriber) => subscriber.stop()))
     await vendor.close()
 
     const ledger = await readLogOf(`sqlite:${file}`, 'room-')
     const [baselineLatencies, stalledLatencies] = [
-      liveReaders.flatMap(({ received }) => latenciesOf(received.slice(0, baselineEventCount))),
-      liveReaders.flatMap(({ received }) => latenciesOf(received.slice(baselineEventCount))),
+      liveReaders.flatMap(({ received }) => getLatencies(received.slice(0, baselineEventCount))),
+      liveReaders.flatMap(({ received }) => getLatencies(received.slice(baselineEventCount))),
     ].map((latencies) => latencies.toSorted((a, b) => a - b))
     return {
       violations: [
@@ -169,7 +171,7 @@ export const runStalledSubscriberScenario = async ({
   }
 }
 
-const latenciesOf = (received: Subscriber['received']): number[] => received.map(({ latencyMs }) => latencyMs)
+const getLatencies = (received: Subscriber['received']): number[] => received.map(({ latencyMs }) => latencyMs)
 
 /** Subscribes without reading, so that data piles up in the network buffers and then in the service. */
 const openStalledSubscription = (url: string, secret: string): Socket => {

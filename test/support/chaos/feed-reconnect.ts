@@ -39,18 +39,18 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
     const initialEventCount = (await readLogOf(store.url, 'room-')).length
     const { cursor: after } = (await clients.get('/v1/events?after=now')).body as { cursor: string }
     const watchedRoomId = `${environment.run}-watched`
-    const readerOptions = (query: object) => ({ service: environment.next, secret: environment.secret, query: { after, ...query } })
+    const buildReaderOptions = (query: object) => ({ service: environment.next, secret: environment.secret, query: { after, ...query } })
     readers = {
-      'unfiltered subscriber': subscribe(readerOptions({}), planDisconnects(createSeededRandom(seed + 101), reconnects)),
+      'unfiltered subscriber': subscribe(buildReaderOptions({}), planDisconnects(createSeededRandom(seed + 101), reconnects)),
       'type-filtered subscriber': subscribe(
-        readerOptions({ types: filteredTypes.join() }),
+        buildReaderOptions({ types: filteredTypes.join() }),
         planDisconnects(createSeededRandom(seed + 102), reconnects),
       ),
       'room-filtered subscriber': subscribe(
-        readerOptions({ roomId: watchedRoomId }),
+        buildReaderOptions({ roomId: watchedRoomId }),
         planDisconnects(createSeededRandom(seed + 103), reconnects),
       ),
-      'page reader': pollFeedPages(readerOptions({}), planPageTimeouts(createSeededRandom(seed + 104))),
+      'page reader': pollFeedPages(buildReaderOptions({}), planPageTimeouts(createSeededRandom(seed + 104))),
     }
     const writers = [
       runLoad(environment, clients, { seed, actions: Infinity, before: async () => (await delay(150), !isStopped) }),
@@ -69,14 +69,14 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
     isStopped = true
     await Promise.all(writers)
 
-    const { ledger, pages } = await readWhenStable(store.url, initialEventCount, () => readAllFeedPages(readerOptions({})))
-    const expectedByReader = (log: readonly RecordedEvent[]): Readonly<Record<string, readonly RecordedEvent[]>> => ({
+    const { ledger, pages } = await readWhenStable(store.url, initialEventCount, () => readAllFeedPages(buildReaderOptions({})))
+    const groupExpectedByReader = (log: readonly RecordedEvent[]): Readonly<Record<string, readonly RecordedEvent[]>> => ({
       'unfiltered subscriber': log,
       'type-filtered subscriber': log.filter(({ type }) => filteredTypes.includes(type)),
       'room-filtered subscriber': log.filter(({ stream }) => stream === `room-${watchedRoomId}`),
       'page reader': log,
     })
-    const expected = expectedByReader(ledger)
+    const expected = groupExpectedByReader(ledger)
     const hasAllEvents = () => Object.entries(readers).every(([name, { received }]) => received.length >= expected[name]!.length)
     // If events are still missing after the timeout, the comparison with the ledger reports them.
     await pollUntil(hasAllEvents, { intervalMs: 50 })
@@ -84,8 +84,8 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
     await delay(300)
     await Promise.all(Object.values(readers).map((reader) => reader.stop()))
     // The service may have recorded more events on its own since then, and readers that were still connected received them too.
-    const finalExpected = expectedByReader((await readLogOf(store.url, 'room-')).slice(initialEventCount))
-    const expectedFor = (name: string, received: readonly ReceivedFeedEvent[]) =>
+    const finalExpected = groupExpectedByReader((await readLogOf(store.url, 'room-')).slice(initialEventCount))
+    const getExpectedEvents = (name: string, received: readonly ReceivedFeedEvent[]) =>
       finalExpected[name]!.slice(0, Math.max(received.length, expected[name]!.length))
     const streamCursors = readers['unfiltered subscriber']!.received.map(({ cursor }) => cursor)
     return {
@@ -93,7 +93,7 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
         ...shutdownViolations,
         ...Object.entries(readers).flatMap(([name, { received, unexpected, figures }]) => [
           ...unexpected.map((message) => `${name}: ${message}`),
-          ...findFeedDifferences(name, received, expectedFor(name, received)),
+          ...findFeedDifferences(name, received, getExpectedEvents(name, received)),
           ...(figures.disconnects >= reconnects ? [] : [`${name} was disconnected only ${figures.disconnects} times`]),
         ]),
         ...findFeedDifferences('final page read', pages, ledger),

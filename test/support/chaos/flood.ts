@@ -71,23 +71,23 @@ const createSender = (url: string, startedAt: number) => {
     sendAtMaxThroughput: async (seconds: number, callers: number): Promise<number> => {
       const initialCount = sent
       const startTime = performance.now()
-      const caller = async () => {
+      const runCaller = async () => {
         while (performance.now() - startTime < seconds * 1000) {
           await send(sent++)
         }
       }
-      await Promise.all(Array.from({ length: callers }, caller))
+      await Promise.all(Array.from({ length: callers }, runCaller))
       return ((sent - initialCount) / (performance.now() - startTime)) * 1000
     },
     sendAtRate: async (rate: number, seconds: number): Promise<void> => {
       const startTime = performance.now()
       const pending = new Set<Promise<void>>()
-      for (let due = 0; ;) {
+      for (let dueCount = 0; ;) {
         const elapsed = (performance.now() - startTime) / 1000
         if (elapsed >= seconds) {
           break
         }
-        for (const now = elapsed * rate; due < now; due += 1) {
+        for (const now = elapsed * rate; dueCount < now; dueCount += 1) {
           // If every connection is busy, the sender cannot keep up the rate. Count the skipped callback for the report.
           if (inFlight >= connections) {
             skipped += 1
@@ -141,7 +141,7 @@ const startMonitor = (url: string, secret: string, pid: number) => {
 }
 
 /** Returns the memory growth in megabytes per minute, using a least-squares fit. */
-const memoryGrowthRate = (memory: readonly { minute: number; mb: number }[]): number => {
+const computeMemoryGrowthRate = (memory: readonly { minute: number; mb: number }[]): number => {
   const mean = (select: (sample: { minute: number; mb: number }) => number) =>
     memory.reduce((sum, sample) => sum + select(sample), 0) / memory.length
   const [minute, mb] = [mean((sample) => sample.minute), mean((sample) => sample.mb)]
@@ -163,18 +163,18 @@ export const runFloodScenario = async ({ seconds, measureSeconds, rateMultiplier
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-flood-'))
   let program: Program | undefined
   try {
-    const started = await startProgram(directory)
-    program = started.program
+    const service = await startProgram(directory)
+    program = service.program
     const startedAt = Date.now() - 24 * 3_600_000
-    const sender = createSender(started.url, startedAt)
+    const sender = createSender(service.url, startedAt)
     await sender.sendAtMaxThroughput(measureSeconds, 64)
     const rate = await sender.sendAtMaxThroughput(measureSeconds, 64)
     const calibrationCount = sender.tally.latencies.length
-    const monitor = startMonitor(started.url, started.secret, program.pid)
+    const monitor = startMonitor(service.url, service.secret, program.pid)
     await sender.sendAtRate(rate * rateMultiplier, seconds)
     const { readLatencies, readFailures, memory } = await monitor.stop()
     await sender.close()
-    const readiness = await callWith(started.secret)(`${started.url}/health/ready`, 'GET')
+    const readiness = await callWith(service.secret)(`${service.url}/health/ready`, 'GET')
     program.kill('SIGTERM')
     const { code } = await program.ended
 
@@ -204,9 +204,15 @@ export const runFloodScenario = async ({ seconds, measureSeconds, rateMultiplier
       'accepted p99 ms': Math.round(percentile(latencies, 0.99)),
       'reads p99 ms': Math.round(percentile(readLatencies, 0.99)),
       'memory MB': memory.filter((_, index) => index % Math.ceil(memory.length / 12) === 0).map(({ mb }) => Math.round(mb)),
-      'memory growth MB per minute (second half)': Math.round(memoryGrowthRate(secondHalf) * 10) / 10,
+      'memory growth MB per minute (second half)': Math.round(computeMemoryGrowthRate(secondHalf) * 10) / 10,
     }
-    return { violations: violations.slice(0, 20), figures, p99: percentile(latencies, 0.99), slope: memoryGrowthRate(secondHalf), memory }
+    return {
+      violations: violations.slice(0, 20),
+      figures,
+      p99: percentile(latencies, 0.99),
+      slope: computeMemoryGrowthRate(secondHalf),
+      memory,
+    }
   } finally {
     program?.kill('SIGKILL')
     await program?.ended

@@ -64,10 +64,10 @@ export const runForwardingKillScenario = async ({ seed, callbacks, kills }: Forw
     })
   try {
     const { callback } = createChaosClients(environment)
-    let sent = 0
+    let sentCount = 0
     const sendCallbacks = async (worker: number, upTo: number): Promise<void> => {
-      while (sent < upTo) {
-        const n = (sent += 1)
+      while (sentCount < upTo) {
+        const n = (sentCount += 1)
         const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % (rooms / 4)}`, RoomName: `名 ${n}` }
         await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as {
           CallbackCommand: string
@@ -89,8 +89,8 @@ export const runForwardingKillScenario = async ({ seed, callbacks, kills }: Forw
     await modeLoop
     const recordedCallbacks = await readRecordedCallbacks()
     const countMissing = () => {
-      const arrived = new Set(received.map(({ body }) => body))
-      return recordedCallbacks.filter(({ body }) => !arrived.has(body)).length
+      const receivedBodies = new Set(received.map(({ body }) => body))
+      return recordedCallbacks.filter(({ body }) => !receivedBodies.has(body)).length
     }
     // The service retries a failed backend after at most one minute. Callbacks that are still missing after the timeout are reported below.
     await pollUntil(() => countMissing() === 0, { intervalMs: 100 })

@@ -42,10 +42,10 @@ export const runLeaderKillScenario = ({
         const { killedAt, electedMs, restart } = await cluster.killLeader()
         await delay(5000)
         await waitUntilStable(2000)
-        const gapMs = maxGap(environment.callbacks.exchanges, killedAt - 1000, performance.now())
-        const recoveryMs = (outages: OutageTracker): number => Math.max(0, outages.lastEnd() - killedAt)
-        const readyMs = readiness.map(({ notReady }) => recoveryMs(notReady))
-        const projectionsMs = readiness.map(({ projectionsNotRunning }) => recoveryMs(projectionsNotRunning))
+        const gapMs = findLongestGap(environment.callbacks.exchanges, killedAt - 1000, performance.now())
+        const getRecoveryMs = (outages: OutageTracker): number => Math.max(0, outages.lastEnd() - killedAt)
+        const readyMs = readiness.map(({ notReady }) => getRecoveryMs(notReady))
+        const projectionsMs = readiness.map(({ projectionsNotRunning }) => getRecoveryMs(projectionsNotRunning))
         const figures = [
           `new leader after ${Math.round(await electedMs)} ms`,
           `gap in service ${Math.round(gapMs)} ms`,
@@ -72,7 +72,7 @@ export const runLeaderKillScenario = ({
   })
 
 /** Returns the longest interval without an acknowledgment between `from` and `to`, in milliseconds. */
-const maxGap = (exchanges: readonly Exchange[], from: number, to: number): number => {
+const findLongestGap = (exchanges: readonly Exchange[], from: number, to: number): number => {
   const times = exchanges.flatMap(({ status, respondedAt = 0 }) =>
     status === 200 && respondedAt > from && respondedAt < to ? respondedAt : [],
   )

@@ -7,7 +7,7 @@ export interface LoadOptions {
   readonly seed: number
   /** The total number of commands, vendor actions, and callbacks. */
   readonly actions: number
-  /** Called before each action. It may delay the action, or end the load with `false`. */
+  /** Called before each action. It may delay the action, or return `false` to end the load. */
   readonly before?: (index: number) => Promise<boolean | void> | boolean | void
   /** The fraction of commands that have no Idempotency-Key. Defaults to 0. */
   readonly keylessFraction?: number
@@ -36,7 +36,7 @@ export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, 
 
   const runCommandWorker = async (worker: number): Promise<void> => {
     const random = createSeededRandom(seed + worker)
-    const command = async (kind: CommandKind, roomId: string, body: object): Promise<SentCommand> => {
+    const sendCommand = async (kind: CommandKind, roomId: string, body: object): Promise<SentCommand> => {
       // Draw no random number when `keylessFraction` is 0, so that the option does not shift a seed's random sequence.
       const key = keylessFraction > 0 && random() < keylessFraction ? null : `${run}-${worker}-${commands.length}`
       const sentCommand: SentCommand = { key, kind, roomId, body, sentAt: performance.now(), statuses: [] }
@@ -55,16 +55,21 @@ export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, 
         const uniqueValue = `${worker}-${room}-${step}`
         const choice = random()
         if (step === 0) {
-          const creation = await command('create-room', roomId, { roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: uniqueValue })
+          const creation = await sendCommand('create-room', roomId, {
+            roomId,
+            seatTemplate: 'Karaoke',
+            owner: 'anna',
+            roomName: uniqueValue,
+          })
           if ((creation.statuses.at(-1) ?? 0) >= 400) {
             break
           }
         } else if (step === actionsPerRoom - 1) {
-          await command('destroy-room', roomId, {})
+          await sendCommand('destroy-room', roomId, {})
         } else if (choice < 0.45) {
-          await command('update-room', roomId, { roomName: uniqueValue, activityStatus: step })
+          await sendCommand('update-room', roomId, { roomName: uniqueValue, activityStatus: step })
         } else if (choice < 0.75) {
-          await command('change-owner', roomId, { newOwner: `owner-${uniqueValue}` })
+          await sendCommand('change-owner', roomId, { newOwner: `owner-${uniqueValue}` })
         } else if (choice < 0.9) {
           await clients.act(roomId, { action: 'rename', roomName: `client ${uniqueValue}` })
         } else {

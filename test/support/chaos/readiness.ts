@@ -6,10 +6,7 @@ export interface OutageTracker {
   lastEnd(): number
 }
 
-/**
- * Continuously polls an instance's readiness endpoint.
- * @schemaName Readiness
- */
+/** Continuously polls an instance's readiness endpoint. */
 export interface ReadinessMonitor {
   readonly notReady: OutageTracker
   /** The periods in which the instance was not ready, a projection was faulted, or the store did not report projection states. */

@@ -41,7 +41,7 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
     const memory: number[] = []
     const acknowledged: number[] = []
     const failures: string[] = []
-    let sent = events
+    let sentCount = events
     const runPhase = async (ms: number) => {
       const deadline = performance.now() + ms
       const callbacks: number[] = []
@@ -56,7 +56,7 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
       const pending = new Set<Promise<void>>()
       const track = (task: Promise<void>): void => void pending.add(task.finally(() => pending.delete(task)))
       for (let tick = 0; performance.now() < deadline && !program?.hasEnded(); tick += 1) {
-        const n = sent++
+        const n = sentCount++
         track(measure(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
         if (tick % 5 === 0) {
           track(measure(health, () => fetch(`${url}/health/live`).then(assertOk)))

@@ -28,7 +28,7 @@ interface Ledger {
 const file = 'room-ledger.db'
 const rooms = 12
 
-const env = (directory: string) => ({
+const buildEnv = (directory: string) => ({
   ...settingsFor(directory),
   DATA_DIR: join(directory, 'derived'),
   EVENT_STORE_URL: `sqlite:${join(directory, file)}`,
@@ -46,7 +46,7 @@ export const runTornFileScenario = async ({ seed, copies, wholeServiceEvery }: T
   const violations: string[] = []
   const rejectionMessages = new Set<string>()
   try {
-    const ledgers = await makeLedgers(directory)
+    const ledgers = await createLedgers(directory)
     for (let copyIndex = 0; copyIndex < copies; copyIndex += 1) {
       const ledger = ledgers[copyIndex % ledgers.length]!
       const useService = copyIndex % wholeServiceEvery === 0
@@ -67,11 +67,11 @@ export const runTornFileScenario = async ({ seed, copies, wholeServiceEvery }: T
 }
 
 /** Builds one ledger and copies its files at three different stages. */
-const makeLedgers = async (directory: string): Promise<readonly Ledger[]> => {
+const createLedgers = async (directory: string): Promise<readonly Ledger[]> => {
   const liveDirectory = join(directory, 'live')
   await mkdir(liveDirectory)
   await writeFile(join(liveDirectory, 'keys.json'), '[]')
-  const service = await startService(env(liveDirectory))
+  const service = await startService(buildEnv(liveDirectory))
   const vendor = createCallbackClient(service.url, 8)
   const acknowledged: string[] = []
   let n = 0
@@ -161,7 +161,7 @@ const tryOpenStore = async (directory: string): Promise<Error | undefined> => {
 }
 
 const tryStartService = async (directory: string): Promise<Error | undefined> => {
-  const service = await startService(env(directory)).catch((error: Error) => error)
+  const service = await startService(buildEnv(directory)).catch((error: Error) => error)
   if (service instanceof Error) {
     return service
   }

@@ -15,19 +15,19 @@ export const withTwoInstances = async <T>(
   use: (environment: ChaosEnvironment, clients: ChaosClients, instances: readonly [ServiceInstance, ServiceInstance]) => Promise<T>,
 ): Promise<T> => {
   const environment = await createChaosEnvironment()
-  const started: ServiceInstance[] = []
+  const startedInstances: ServiceInstance[] = []
   const start = async (name: string): Promise<ServiceInstance> => {
     const instance = await spawnInstance(environment, name, eventStoreUrl)
-    started.push(instance)
+    startedInstances.push(instance)
     return instance
   }
   try {
     return await use(environment, createChaosClients(environment), [await start('one'), await start('two')])
   } finally {
-    for (const { program } of started) {
+    for (const { program } of startedInstances) {
       program.kill('SIGKILL')
     }
-    await Promise.all(started.map(({ program }) => program.ended))
+    await Promise.all(startedInstances.map(({ program }) => program.ended))
     await environment.close()
   }
 }

@@ -138,21 +138,21 @@ const findDifferences = (ledger: Row, vendor: Row, hasLostCallback: boolean): un
   const info = vendor['info'] as Row
   const knownInfo = Object.entries((ledger['info'] ?? {}) as Row).filter(([name]) => name !== 'roomType')
   const isRecoverable = !(hasLostCallback && vendor['status'] === 'destroyed')
-  const compared: readonly (readonly [string, unknown, unknown])[] = [
+  const comparisons: readonly (readonly [string, unknown, unknown])[] = [
     ['status', ledger['status'], vendor['status']],
     ['pendingOperations', ledger['pendingOperations'], []],
     ...(isRecoverable ? [['owner', ledger['owner'], vendor['owner']] as const] : []),
     ...(isRecoverable ? knownInfo.map(([name, value]) => [name, value, info[name]] as const) : []),
   ]
-  return compared.filter(([, ledgerValue, vendorValue]) => !isDeepStrictEqual(ledgerValue, vendorValue))
+  return comparisons.filter(([, ledgerValue, vendorValue]) => !isDeepStrictEqual(ledgerValue, vendorValue))
 }
 
-const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
+const extractRoomId = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** Returns the IDs of the rooms with a callback that was never acknowledged. */
 const findRoomsWithLostCallbacks = ({ callbacks }: ChaosEnvironment): Set<string> => {
   const acknowledgedBodies = new Set(callbacks.exchanges.filter(({ status }) => status === 200).map(({ body }) => body))
-  return new Set(callbacks.exchanges.flatMap(({ body }) => (acknowledgedBodies.has(body) ? [] : (roomIdOf(body) ?? []))))
+  return new Set(callbacks.exchanges.flatMap(({ body }) => (acknowledgedBodies.has(body) ? [] : (extractRoomId(body) ?? []))))
 }
 
 /** Returns the IDs of each room's facts, in recorded order. */

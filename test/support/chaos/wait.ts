@@ -8,7 +8,7 @@ interface WaitOptions {
   readonly intervalMs?: number
 }
 
-/** Polls until the condition holds or the timeout expires, and returns whether it holds. Use this when a later check reports the failure. */
+/** Polls until the condition holds or the timeout expires, and returns whether it holds. Use this if a later check reports failure. */
 export const pollUntil = async (
   condition: () => boolean,
   { timeoutMs = waitTimeoutMs, intervalMs = 20 }: WaitOptions = {},

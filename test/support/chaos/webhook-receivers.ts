@@ -41,11 +41,11 @@ export const startWebhookReceiver = async (failureMode: ReceiverFailureMode, ran
     figures.accepted += 1
   }
   const server = createServer(async (request, response) => {
-    const parts = await Array.fromAsync(request).catch(() => undefined)
-    if (!parts) {
+    const chunks = await Array.fromAsync(request).catch(() => undefined)
+    if (!chunks) {
       return
     }
-    const body = Buffer.concat(parts as Buffer[]).toString()
+    const body = Buffer.concat(chunks as Buffer[]).toString()
     figures.requests += 1
     if (figures.requests % verifyEvery === 1) {
       try {

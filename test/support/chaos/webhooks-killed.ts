@@ -47,10 +47,10 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
     const { callback } = createChaosClients(environment)
     const startTime = performance.now()
     const elapsedSeconds = () => Math.round((performance.now() - startTime) / 1000)
-    let sent = 0
+    let sentCount = 0
     const sendCallbacks = async (_: unknown, worker: number): Promise<void> => {
-      while (sent < events) {
-        const n = (sent += 1)
+      while (sentCount < events) {
+        const n = (sentCount += 1)
         const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % roomsPerWorker}`, RoomName: `name ${n}` }
         const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo }
         if (!(await callback(body))) {
@@ -61,7 +61,7 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
     const senders = Promise.all(Array.from({ length: workerCount }, sendCallbacks))
     for (let kill = 0; kill < kills; kill += 1) {
       const killThreshold = ((kill + 0.5) * events) / kills
-      for (const isKillDue = () => sent >= killThreshold; !isKillDue();) {
+      for (const isKillDue = () => sentCount >= killThreshold; !isKillDue();) {
         await delay(20)
       }
       await instances.killNext()

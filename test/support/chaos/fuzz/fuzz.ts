@@ -62,13 +62,13 @@ export const runFuzzScenario = async ({ seed, requests, warmUp, idleMs }: FuzzOp
   const choose = createRandomChooser(createSeededRandom(seed))
   const junk = generateJunkValues(seed)
   const checker = createResponseChecker([environment.secret])
-  let sent = 0
+  let sentCount = 0
 
   const run = (targetCount: number): Promise<unknown> =>
     Promise.all(
       clients.map(async (client) => {
-        while (sent < targetCount && !instance.program.hasEnded()) {
-          sent += 1
+        while (sentCount < targetCount && !instance.program.hasEnded()) {
+          sentCount += 1
           const request = choose.chance(0.5)
             ? generateFuzzedCallback(choose, junk, roomIds)
             : generateFuzzedRequest(choose, junk, roomIds, `Bearer ${environment.secret}`)
@@ -104,8 +104,8 @@ export const runFuzzScenario = async ({ seed, requests, warmUp, idleMs }: FuzzOp
         ...checker.violations(log, environment.callbacks.exchanges),
       ],
       figures: {
-        requests: sent,
-        'requests per second': Math.round(sent / seconds),
+        requests: sentCount,
+        'requests per second': Math.round(sentCount / seconds),
         'idle memory MB': `${baselineMb} → ${finalMb}`,
         ...checker.figures(log),
       },

@@ -20,19 +20,19 @@ export const measureIdleMemory = async (program: Program, idleMs: number): Promi
   await delay(idleMs)
   const samples: number[] = []
   while (samples.length < 9) {
-    samples.push(await residentKb(program.pid))
+    samples.push(await readResidentKb(program.pid))
     await delay(idleMs / 20)
   }
   return Math.round(samples.toSorted((a, b) => a - b)[4]! / 1024)
 }
 
 /** Collects garbage through the inspector protocol. It runs twice, because the second pass frees what finalizers released. */
-const collectGarbage = (inspector: string): Promise<void> =>
+const collectGarbage = (inspectorUrl: string): Promise<void> =>
   new Promise((resolve, reject) => {
-    const socket = new WebSocket(inspector)
+    const socket = new WebSocket(inspectorUrl)
     const requestCollection = (id: number): void => socket.send(JSON.stringify({ id, method: 'HeapProfiler.collectGarbage' }))
     socket.addEventListener('open', () => requestCollection(1))
-    socket.addEventListener('error', () => reject(new Error(`Could not connect to the inspector at ${inspector}`)))
+    socket.addEventListener('error', () => reject(new Error(`Could not connect to the inspector at ${inspectorUrl}`)))
     socket.addEventListener('message', ({ data }) => {
       const { id } = JSON.parse(String(data)) as { id?: number }
       if (id === 1) {
@@ -43,7 +43,7 @@ const collectGarbage = (inspector: string): Promise<void> =>
     })
   })
 
-const residentKb = async (pid: number): Promise<number> => {
+const readResidentKb = async (pid: number): Promise<number> => {
   const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '')
   const rssKb = /^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]
   return Number(rssKb ?? (await promisify(execFile)('ps', ['-o', 'rss=', '-p', String(pid)])).stdout)

@@ -111,17 +111,18 @@ export const corruptJson = ({ pick, below, random }: RandomChooser, text: string
 export const mutate = (choose: RandomChooser, junk: readonly string[], value: object): string => {
   const { pick, chance, below } = choose
   const members = Object.entries(value).map(
-    ([name, inner]) => [JSON.stringify(name), JSON.stringify(inner) ?? 'null', inner as unknown] as [string, string, unknown],
+    ([name, memberValue]) =>
+      [JSON.stringify(name), JSON.stringify(memberValue) ?? 'null', memberValue as unknown] as [string, string, unknown],
   )
   if (members.length === 0) {
     return '{}'
   }
   for (let remaining = chance(0.7) ? 1 : 3; remaining > 0; remaining -= 1) {
     const index = below(members.length)
-    const [name, , inner] = members[index] ?? ['"x"', '', undefined]
-    const isNestedObject = typeof inner === 'object' && inner !== null && !Array.isArray(inner)
+    const [name, , memberValue] = members[index] ?? ['"x"', '', undefined]
+    const isNestedObject = typeof memberValue === 'object' && memberValue !== null && !Array.isArray(memberValue)
     if (isNestedObject && chance(0.6)) {
-      members[index] = [name, mutate(choose, junk, inner), undefined]
+      members[index] = [name, mutate(choose, junk, memberValue), undefined]
     } else if (chance(0.15)) {
       members.splice(index, 1)
     } else if (chance(0.1)) {

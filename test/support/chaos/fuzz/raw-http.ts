@@ -124,7 +124,7 @@ const parseBody = (
     const length = Number(headers.get('content-length') ?? 0)
     return rest.length < length ? undefined : { text: rest.subarray(0, length).toString(), length }
   }
-  const parts: Buffer[] = []
+  const chunks: Buffer[] = []
   for (let offset = 0; ;) {
     const end = rest.indexOf('\r\n', offset)
     if (end < 0) {
@@ -134,10 +134,10 @@ const parseBody = (
     if (rest.length < end + 2 + size + 2) {
       return undefined
     }
-    parts.push(rest.subarray(end + 2, end + 2 + size))
+    chunks.push(rest.subarray(end + 2, end + 2 + size))
     offset = end + 2 + size + 2
     if (size === 0) {
-      return { text: Buffer.concat(parts).toString(), length: offset }
+      return { text: Buffer.concat(chunks).toString(), length: offset }
     }
   }
 }

@@ -4,7 +4,7 @@ import type { RawRequest } from './raw-http.js'
 
 type Route = readonly [method: string, path: string, body?: (choose: RandomChooser, roomId: string) => object, query?: readonly string[]]
 
-const roomInfo = ({ below }: RandomChooser): object => ({
+const generateRoomInfo = ({ below }: RandomChooser): object => ({
   roomName: `Name ${below(50)}`,
   maxMemberCount: 10,
   category: [1],
@@ -73,8 +73,12 @@ const auditQueries = [
 
 /** Routes and their inputs. The list omits endless streams, erasures, and webhooks, which would send requests to other hosts. */
 const listedRoutes: readonly Route[] = [
-  ['POST', '/v1/rooms', (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...roomInfo(choose) })],
-  ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...roomInfo(choose) })],
+  [
+    'POST',
+    '/v1/rooms',
+    (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...generateRoomInfo(choose) }),
+  ],
+  ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...generateRoomInfo(choose) })],
   ['PUT', '/v1/rooms/{roomId}/owner', ({ below }) => ({ newOwner: `owner-${below(10)}` })],
   ['DELETE', '/v1/rooms/{roomId}', undefined, ['reason=because', 'reason=', `reason=${'x'.repeat(501)}`, 'force=1']],
   ['GET', '/v1/rooms', undefined, [...pageQueries, ...listQueries]],
@@ -281,11 +285,11 @@ const generateQuery = ({ chance, pick, below }: RandomChooser, junk: readonly st
   return `?${pick(['limit', 'q', '__proto__', 'constructor', 'limit[]', 'limit[a]', ''])}=${encodeURIComponent(pick(junk).toWellFormed())}`
 }
 
-const generateBody = (choose: RandomChooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
+const generateBody = (choose: RandomChooser, junk: readonly string[], validBody: object | undefined): Buffer | undefined => {
   const { chance, pick } = choose
-  if (!valid) {
+  if (!validBody) {
     return chance(0.05) ? Buffer.from(pick(junk)) : undefined
   }
-  const text = chance(0.2) ? JSON.stringify(valid) : mutate(choose, junk, valid)
+  const text = chance(0.2) ? JSON.stringify(validBody) : mutate(choose, junk, validBody)
   return chance(0.3) ? corruptJson(choose, text) : Buffer.from(text)
 }

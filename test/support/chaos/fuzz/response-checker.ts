@@ -36,7 +36,7 @@ export const createResponseChecker = (secrets: readonly string[]) => {
       report(request, 'the response contains a stack trace')
     }
     const isHead = request.method === 'HEAD'
-    const json = isHead || !/json/.test(headers.get('content-type') ?? '') ? undefined : parse(body)
+    const json = isHead || !/json/.test(headers.get('content-type') ?? '') ? undefined : tryParseJson(body)
     if (status >= 400 && !isHead) {
       const type = String(json?.['type'])
       const problemType = Object.entries(problemTypes).find(([slug]) => type === `/problems/${slug}`)?.[1]
@@ -87,7 +87,7 @@ export const createResponseChecker = (secrets: readonly string[]) => {
         ...vendorCallbacks.flatMap(({ status, body }) => (status === 200 ? [sha256(body)] : [])),
       ])
       const violations: string[] = [...responseViolations]
-      const stored = new Set<string>()
+      const storedKeys = new Set<string>()
       let unknownClaims = 0
       for (const { id, stream, type, data, metadata } of log) {
         // Skip the service's own streams: access records, checkpoints, consumer positions, drift state, ledger identity, and write checks.
@@ -102,10 +102,10 @@ export const createResponseChecker = (secrets: readonly string[]) => {
           }
           // The same body with a different command counts as a different callback.
           const key = `${stream} ${body.command} ${sha}`
-          if (stored.has(key)) {
+          if (storedKeys.has(key)) {
             violations.push(`a callback appears twice in ${stream}: ${body.body.slice(0, 300)}`)
           }
-          stored.add(key).add(sha)
+          storedKeys.add(key).add(sha)
         } else if (type === 'IdempotencyKeyClaimed') {
           unknownClaims += operations.has(String(data['operationId'])) ? 0 : 1
         } else if (type.endsWith('Requested') || /^Request(Accepted|Rejected|Unresolved)$/.test(type)) {
@@ -117,7 +117,7 @@ export const createResponseChecker = (secrets: readonly string[]) => {
         }
       }
       for (const [sha, hasPosition] of acknowledged) {
-        if (hasPosition && !stored.has(sha)) {
+        if (hasPosition && !storedKeys.has(sha)) {
           violations.push(`a callback with the SHA-256 ${sha} was acknowledged and is not in the log`)
         }
       }
@@ -136,7 +136,7 @@ export const createResponseChecker = (secrets: readonly string[]) => {
   }
 }
 
-const parse = (body: string): Record<string, unknown> | undefined => {
+const tryParseJson = (body: string): Record<string, unknown> | undefined => {
   try {
     return JSON.parse(body) as Record<string, unknown>
   } catch {
