@@ -17,7 +17,7 @@ export const getRoomInfo = withRoom((_context, _actor, room) => ({ RoomInfo: toV
  */
 export const getRoomList: CommandHandler = (context, _actor, { Next: next, Count: count }) => {
   if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) {
-    throw invalidParameterError('Next must be a cursor of an earlier answer, or empty')
+    throw invalidParameterError('Next must be empty or a cursor from an earlier response')
   }
   if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 1) {
     throw invalidParameterError('Count must be a positive integer')
