@@ -6,24 +6,24 @@ const transientFailure = { outcome: 'transient', reason: 'no usable response fro
 
 /** Creates a fake adopter whose result depends on the room or page, and on how many times it has been requested. */
 const createFakeAdopter = (
-  adopt: (roomId: string, time: number) => AdoptionResult,
-  list: (next: string, time: number) => RoomListResult = () => transientFailure,
+  adopt: (roomId: string, attempt: number) => AdoptionResult,
+  list: (next: string, attempt: number) => RoomListResult = () => transientFailure,
 ) => {
   const callCounts = new Map<string, number>()
-  const time = (key: string): number => {
+  const countCall = (key: string): number => {
     callCounts.set(key, (callCounts.get(key) ?? 0) + 1)
     return callCounts.get(key)!
   }
   const adopter: RoomAdopter = {
-    adopt: async (roomId) => adopt(roomId, time(roomId)),
-    list: async (next) => list(next, time(`page ${next}`)),
+    adopt: async (roomId) => adopt(roomId, countCall(roomId)),
+    list: async (next) => list(next, countCall(`page ${next}`)),
     close: async () => undefined,
   }
   let advanced = 0
   const advance = (count = 1): void => void (advanced += count)
   return { adopter, asked: callCounts, advance, advanced: () => advanced }
 }
-const roomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${n}`)
+const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${n}`)
 
 describe('adoptAllRooms', () => {
   it('counts each outcome separately and requests each room only once', async () => {
@@ -37,27 +37,27 @@ describe('adoptAllRooms', () => {
       const outcome = outcomes[Number(roomId.slice(5)) % 4]!
       return outcome === 'failed' ? { outcome, reason: 'refused' } : { outcome }
     })
-    const tally = await adoptAllRooms(adopter, roomIds(40), advance)
+    const tally = await adoptAllRooms(adopter, createRoomIds(40), advance)
     expect(tally).toMatchObject({ adopted: 10, known: 10, untried: 0 })
     expect([tally.absent.length, tally.failed.length, advanced()]).toEqual([10, 10, 40])
     expect(new Set(callCounts.values())).toEqual(new Set([1]))
   })
 
   it('retries a room after a transient failure and counts it as added if the retry succeeds', async () => {
-    const { adopter, advance } = createFakeAdopter((_, time) => (time === 1 ? transientFailure : { outcome: 'adopted' }))
-    expect(await adoptAllRooms(adopter, roomIds(3), advance)).toMatchObject({ adopted: 3, failed: [], untried: 0 })
+    const { adopter, advance } = createFakeAdopter((_, attempt) => (attempt === 1 ? transientFailure : { outcome: 'adopted' }))
+    expect(await adoptAllRooms(adopter, createRoomIds(3), advance)).toMatchObject({ adopted: 3, failed: [], untried: 0 })
   })
 
   it('stops if the vendor never responds, and reports how many rooms were not attempted', async () => {
     const { adopter, advance } = createFakeAdopter(() => transientFailure)
-    const { failed, untried } = await adoptAllRooms(adopter, roomIds(1000), advance)
+    const { failed, untried } = await adoptAllRooms(adopter, createRoomIds(1000), advance)
     expect(failed.length + untried).toBe(1000)
     expect(failed.length).toBeLessThan(20)
   })
 
   it('skips the remaining rooms after a fatal failure', async () => {
     const { adopter, asked: callCounts, advance } = createFakeAdopter(() => ({ outcome: 'fatal', reason: '70009' }))
-    const { untried } = await adoptAllRooms(adopter, roomIds(100), advance)
+    const { untried } = await adoptAllRooms(adopter, createRoomIds(100), advance)
     expect(untried).toBe(100 - callCounts.size)
     expect(callCounts.size).toBeLessThan(10)
   })
@@ -77,8 +77,8 @@ describe('listPublicRooms', () => {
   })
 
   it('stops if a cursor repeats', async () => {
-    const { adopter, advance } = createFakeAdopter(alreadyKnown, (next, time) => {
-      if (time > 3) {
+    const { adopter, advance } = createFakeAdopter(alreadyKnown, (next, attempt) => {
+      if (attempt > 3) {
         throw new Error('the listing never ends')
       }
       return { roomIds: [`of ${next}`], next: next === '1' ? '2' : '1' }

@@ -30,8 +30,8 @@ afterEach(async () => {
 })
 
 const act = async (action: object): Promise<void> => {
-  const answer = await fetch(`${sandbox.url}/_sandbox/act`, { method: 'POST', body: JSON.stringify({ account: 'anna', ...action }) })
-  expect(answer.ok).toBe(true)
+  const response = await fetch(`${sandbox.url}/_sandbox/act`, { method: 'POST', body: JSON.stringify({ account: 'anna', ...action }) })
+  expect(response.ok).toBe(true)
 }
 const setFaults = (settings: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(settings) })
 const createVendorRooms = async (...roomIds: string[]): Promise<void> => {
@@ -80,8 +80,8 @@ describe('room-ledger adopt while the service is stopped', () => {
   })
 
   it('adds the public rooms from every page and skips hidden rooms', async () => {
-    const names = Array.from({ length: 47 }, (_, n) => `room-${n}`)
-    await createVendorRooms(...names)
+    const roomIds = Array.from({ length: 47 }, (_, n) => `room-${n}`)
+    await createVendorRooms(...roomIds)
     await act({ action: 'create', roomId: 'hidden', isPublicVisible: false })
     const { code, stdout, stderr } = await run('--public')
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^47 rooms: 47 adopted, 0 already known, 0 not found/)])
@@ -128,9 +128,9 @@ describe('room-ledger adopt while the service is stopped', () => {
   it('exits with code 1 if the vendor rejects the request for a room', async () => {
     await createVendorRooms('one')
     await setFaults({ failWith: 100006, commands: ['get_room_info'] })
-    const refused = await run(writeRoomList('one'))
-    expect([refused.code, refused.stdout]).toEqual([1, '1 room: 0 adopted, 0 already known, 0 not found at the vendor, 1 failed.\n'])
-    expect(refused.stderr).toContain('failed: one: the vendor returned error 100006')
+    const result = await run(writeRoomList('one'))
+    expect([result.code, result.stdout]).toEqual([1, '1 room: 0 adopted, 0 already known, 0 not found at the vendor, 1 failed.\n'])
+    expect(result.stderr).toContain('failed: one: the vendor returned error 100006')
   })
 })
 
@@ -140,23 +140,29 @@ describe('room-ledger adopt while the service is running', () => {
     const file = writeRoomList('one', 'two', '../three/?#', 'nobody')
     const { service, url } = await startService()
     try {
-      const locked = await run(file)
-      expect([locked.code, locked.stdout]).toEqual([1, ''])
-      expect(locked.stderr).toMatch(/in use by another process[^]*--service URL and --key-file FILE/)
+      const lockedResult = await run(file)
+      expect([lockedResult.code, lockedResult.stdout]).toEqual([1, ''])
+      expect(lockedResult.stderr).toMatch(/in use by another process[^]*--service URL and --key-file FILE/)
 
       writeFileSync(join(directory, 'secret'), 'a-key-for-trying\n')
       const serviceArgs = ['--service', url, '--key-file', 'secret']
-      const listed = await run(file, ...serviceArgs)
-      expect([listed.code, listed.stdout]).toEqual([0, '4 rooms: 3 adopted, 0 already known, 1 not found at the vendor, 0 failed.\n'])
+      const fileResult = await run(file, ...serviceArgs)
+      expect([fileResult.code, fileResult.stdout]).toEqual([
+        0,
+        '4 rooms: 3 adopted, 0 already known, 1 not found at the vendor, 0 failed.\n',
+      ])
       await createVendorRooms('four')
-      const shown = await run('--public', ...serviceArgs)
-      expect([shown.code, shown.stdout]).toEqual([0, '4 rooms: 1 adopted, 3 already known, 0 not found at the vendor, 0 failed.\n'])
+      const publicResult = await run('--public', ...serviceArgs)
+      expect([publicResult.code, publicResult.stdout]).toEqual([
+        0,
+        '4 rooms: 1 adopted, 3 already known, 0 not found at the vendor, 0 failed.\n',
+      ])
       const unusualRoom = await call(`${url}/v1/rooms/${encodeURIComponent('../three/?#')}`, 'GET')
       expect(unusualRoom.body).toMatchObject({ roomId: '../three/?#', owner: 'anna' })
 
       writeFileSync(join(directory, 'other'), 'no-such-key\n')
-      const denied = await run('--public', '--service', url, '--key-file', 'other')
-      expect([denied.code, denied.stderr]).toEqual([1, expect.stringMatching(/rejected the key in other/)])
+      const wrongKeyResult = await run('--public', '--service', url, '--key-file', 'other')
+      expect([wrongKeyResult.code, wrongKeyResult.stderr]).toEqual([1, expect.stringMatching(/rejected the key in other/)])
     } finally {
       await stop(service)
     }

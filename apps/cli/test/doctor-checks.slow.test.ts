@@ -24,7 +24,7 @@ let directory: string
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-doctor-'))))
 afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-const settings = (overrides: Record<string, string> = {}) =>
+const createSettings = (overrides: Record<string, string> = {}) =>
   loadSettings({
     PORT: '0',
     DATA_DIR: directory,
@@ -50,7 +50,7 @@ describe("the doctor's vendor check", () => {
   const setFaults = (faultSettings: object) =>
     fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(faultSettings) })
   const check = async (overrides: Record<string, string> = {}) => {
-    const finding = await checkVendor(settings({ LIVE_BASE_URL: sandbox.url, ...overrides }))
+    const finding = await checkVendor(createSettings({ LIVE_BASE_URL: sandbox.url, ...overrides }))
     expect(finding.message).not.toContain(secretKey)
     return finding
   }
@@ -65,8 +65,8 @@ describe("the doctor's vendor check", () => {
     [{ LIVE_SECRET_KEY: 'f'.repeat(64) }, '70009', 'LIVE_SECRET_KEY'],
     [{ LIVE_SDK_APP_ID: '1400000001' }, '60006', 'LIVE_SDK_APP_ID'],
     [{ LIVE_ADMIN_ACCOUNT: 'somebody' }, '60010', 'LIVE_ADMIN_ACCOUNT'],
-  ])('reports the vendor error code and the setting to fix when configured with %j', async (wrong, code, variable) => {
-    const { verdict, message } = await check(wrong as unknown as Record<string, string>)
+  ])('reports the vendor error code and the setting to fix when configured with %j', async (invalidSettings, code, variable) => {
+    const { verdict, message } = await check(invalidSettings as unknown as Record<string, string>)
     expect([verdict, message]).toEqual(['fix', expect.stringMatching(new RegExp(`^${code} .*${variable}`))])
   })
 
@@ -114,12 +114,12 @@ describe("the doctor's clock check", () => {
     [0, 'ok', /agrees/],
   ])('reports a clock offset of %i s as "%s"', async (offsetSeconds, verdict, message) => {
     const url = await startServerWithDate(new Date(Date.now() + offsetSeconds * 1000).toUTCString())
-    expect(await checkClock(settings({ LIVE_BASE_URL: url }))).toMatchObject({ verdict, message: expect.stringMatching(message) })
+    expect(await checkClock(createSettings({ LIVE_BASE_URL: url }))).toMatchObject({ verdict, message: expect.stringMatching(message) })
   })
 
   it('is skipped if there is no server or no valid Date header', async () => {
-    expect((await checkClock(settings())).verdict).toBe('skip')
-    expect((await checkClock(settings({ LIVE_BASE_URL: await startServerWithDate('soon') }))).verdict).toBe('skip')
+    expect((await checkClock(createSettings())).verdict).toBe('skip')
+    expect((await checkClock(createSettings({ LIVE_BASE_URL: await startServerWithDate('soon') }))).verdict).toBe('skip')
   })
 
   it('does not count response time as clock skew', () => {
@@ -131,37 +131,37 @@ describe("the doctor's clock check", () => {
 
 describe("the doctor's file check", () => {
   it('reports a missing file as an error unless the service creates it on startup', () => {
-    expect(checkDataDir(settings({ DATA_DIR: join(directory, 'not', 'yet') })).verdict).toBe('ok')
-    expect(checkAuditKey(settings()).verdict).toBe('ok')
-    expect(checkApiKeys(settings(), true).verdict).toBe('ok')
-    expect(checkApiKeys(settings(), false)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/API_KEYS_FILE.*ENOENT/) })
+    expect(checkDataDir(createSettings({ DATA_DIR: join(directory, 'not', 'yet') })).verdict).toBe('ok')
+    expect(checkAuditKey(createSettings()).verdict).toBe('ok')
+    expect(checkApiKeys(createSettings(), true).verdict).toBe('ok')
+    expect(checkApiKeys(createSettings(), false)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/API_KEYS_FILE.*ENOENT/) })
   })
 
-  it('reports an error when DATA_DIR is a file instead of a directory', () => {
+  it('reports an error if the parent of DATA_DIR is a file instead of a directory', () => {
     writeFileSync(join(directory, 'file'), '')
-    const finding = checkDataDir(settings({ DATA_DIR: join(directory, 'file', 'data') }))
+    const finding = checkDataDir(createSettings({ DATA_DIR: join(directory, 'file', 'data') }))
     expect(finding).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/DATA_DIR.*is not a directory/) })
   })
 
   it('requires the audit key to be an Ed25519 key that other users cannot read', () => {
     const file = join(directory, 'audit-key.pem')
-    const write = (key: ReturnType<typeof generateKeyPairSync>['privateKey'] | string, mode: number) => {
+    const checkKey = (key: ReturnType<typeof generateKeyPairSync>['privateKey'] | string, mode: number) => {
       writeFileSync(file, typeof key === 'string' ? key : (key.export({ type: 'pkcs8', format: 'pem' }) as string))
       chmodSync(file, mode)
-      return checkAuditKey(settings())
+      return checkAuditKey(createSettings())
     }
     const { privateKey } = generateKeyPairSync('ed25519')
-    expect(write(privateKey, 0o600).verdict).toBe('ok')
-    expect(write(privateKey, 0o640)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/mode 640.*chmod 600/) })
-    expect(write(generateKeyPairSync('x25519').privateKey, 0o600)).toMatchObject({
+    expect(checkKey(privateKey, 0o600).verdict).toBe('ok')
+    expect(checkKey(privateKey, 0o640)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/mode 640.*chmod 600/) })
+    expect(checkKey(generateKeyPairSync('x25519').privateKey, 0o600)).toMatchObject({
       verdict: 'fix',
       message: expect.stringMatching(/of type x25519, not Ed25519/),
     })
-    const broken = write('-----BEGIN PRIVATE KEY-----\nhidden\n', 0o600)
-    expect([broken.verdict, broken.message.includes('hidden')]).toEqual(['fix', false])
+    const malformedKeyFinding = checkKey('-----BEGIN PRIVATE KEY-----\nhidden\n', 0o600)
+    expect([malformedKeyFinding.verdict, malformedKeyFinding.message.includes('hidden')]).toEqual(['fix', false])
     rmSync(file)
-    const shared = checkAuditKey(settings({ EVENT_STORE_URL: 'esdb://127.0.0.1:2113?tls=false' }))
-    expect(shared).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/openssl genpkey/) })
+    const missingKeyFinding = checkAuditKey(createSettings({ EVENT_STORE_URL: 'esdb://127.0.0.1:2113?tls=false' }))
+    expect(missingKeyFinding).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/openssl genpkey/) })
   })
 
   it('prints each finding on a single line even if it contains untrusted text', () => {
@@ -170,40 +170,48 @@ describe("the doctor's file check", () => {
 })
 
 describe("the doctor's SQLite store check", () => {
-  const path = () => join(directory, 'ledger.db')
+  const getDatabasePath = () => join(directory, 'ledger.db')
 
   it('passes if the database is valid or does not exist yet, and does not leave it locked', async () => {
-    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', message: expect.stringMatching(/when it first starts/) }])
-    await (await openSqliteEventStore(path())).close()
-    for (let time = 0; time < 2; time += 1) {
-      expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', message: expect.stringMatching(/is accessible.*empty/) }])
+    expect(await checkEventStore(createSettings())).toMatchObject([
+      { verdict: 'ok', message: expect.stringMatching(/when it first starts/) },
+    ])
+    await (await openSqliteEventStore(getDatabasePath())).close()
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      expect(await checkEventStore(createSettings())).toMatchObject([
+        { verdict: 'ok', message: expect.stringMatching(/is accessible.*empty/) },
+      ])
     }
   })
 
   it('reports a locked database as an error unless the service is running', async () => {
-    const store = await openSqliteEventStore(path())
+    const store = await openSqliteEventStore(getDatabasePath())
     onTestFinished(() => store.close())
     const service = createServer((_, response) => void response.end('{}')).listen(await freePort(), '127.0.0.1')
     await once(service, 'listening')
-    const running = settings({ PORT: String((service.address() as AddressInfo).port) })
-    expect(await checkEventStore(running)).toMatchObject([{ verdict: 'ok', message: expect.stringMatching(/in use by the service/) }])
-    await new Promise((closed) => service.close(closed))
-    expect(await checkEventStore(running)).toMatchObject([
+    const serviceSettings = createSettings({ PORT: String((service.address() as AddressInfo).port) })
+    expect(await checkEventStore(serviceSettings)).toMatchObject([
+      { verdict: 'ok', message: expect.stringMatching(/in use by the service/) },
+    ])
+    await new Promise((resolve) => service.close(resolve))
+    expect(await checkEventStore(serviceSettings)).toMatchObject([
       { verdict: 'fix', message: expect.stringMatching(/another process.*stop that process/) },
     ])
   })
 
   it('reports an error for an invalid database file or a path that cannot be created', async () => {
-    writeFileSync(path(), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
-    expect(await checkEventStore(settings())).toMatchObject([
+    writeFileSync(getDatabasePath(), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
+    expect(await checkEventStore(createSettings())).toMatchObject([
       { verdict: 'fix', message: expect.stringMatching(/not a SQLite database.*another file/) },
     ])
-    rmSync(path())
-    new DatabaseSync(path()).exec('CREATE TABLE t (x)')
-    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/not a Room Ledger store/) }])
+    rmSync(getDatabasePath())
+    new DatabaseSync(getDatabasePath()).exec('CREATE TABLE t (x)')
+    expect(await checkEventStore(createSettings())).toMatchObject([
+      { verdict: 'fix', message: expect.stringMatching(/not a Room Ledger store/) },
+    ])
     writeFileSync(join(directory, 'file'), '')
-    const impossible = settings({ EVENT_STORE_URL: `sqlite:${join(directory, 'file', 'ledger.db')}` })
-    expect(await checkEventStore(impossible)).toMatchObject([
+    const invalidPathSettings = createSettings({ EVENT_STORE_URL: `sqlite:${join(directory, 'file', 'ledger.db')}` })
+    expect(await checkEventStore(invalidPathSettings)).toMatchObject([
       { verdict: 'fix', message: expect.stringMatching(/^EVENT_STORE_URL.*not a directory/) },
     ])
   })
@@ -213,7 +221,7 @@ describe("the doctor's EventStoreDB check", () => {
   let double: Double
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())
-  const check = () => checkEventStore(settings({ EVENT_STORE_URL: double.url }))
+  const check = () => checkEventStore(createSettings({ EVENT_STORE_URL: double.url }))
   const deploy = async () => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
     await projections(projectionDefinitions, { check: validateProjection }).start()
@@ -221,7 +229,7 @@ describe("the doctor's EventStoreDB check", () => {
   }
 
   it('reports the status of projections without deploying them', async () => {
-    for (let time = 0; time < 2; time += 1) {
+    for (let attempt = 0; attempt < 2; attempt += 1) {
       expect(await check()).toMatchObject([
         { verdict: 'ok', message: expect.stringMatching(/^EventStoreDB is accessible/) },
         { verdict: 'ok', message: expect.stringMatching(/room-history will be deployed when/) },
@@ -238,8 +246,8 @@ describe("the doctor's EventStoreDB check", () => {
       verdict: 'fix',
       message: expect.stringMatching(/^EVENT_STORE_URL: (?!EVENT).*\$admins/),
     })
-    const unreachable = await checkEventStore(settings({ EVENT_STORE_URL: 'esdb://admin:hidden@127.0.0.1:9?tls=false' }))
-    expect(unreachable).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/^EVENT_STORE_URL/) }, { verdict: 'skip' }])
-    expect(JSON.stringify(unreachable)).not.toContain('hidden')
+    const findings = await checkEventStore(createSettings({ EVENT_STORE_URL: 'esdb://admin:hidden@127.0.0.1:9?tls=false' }))
+    expect(findings).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/^EVENT_STORE_URL/) }, { verdict: 'skip' }])
+    expect(JSON.stringify(findings)).not.toContain('hidden')
   })
 })

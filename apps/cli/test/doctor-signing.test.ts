@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const check = (signingKeyFile: string, checkpointSink?: string, ledgerOrigin = origin) =>
   checkSigning({ ledgerOrigin, audit: { signingKeyFile, checkpointSink, checkpointIntervalMs: 1000 } }, store)
-const adoptNewKey = async (): Promise<{ file: string; key: KeyObject }> => {
+const registerNewKey = async (): Promise<{ file: string; key: KeyObject }> => {
   const file = join(directory, 'key.pem')
   const key = createKeyFile(file)
   await registerSigningKey({ store, verifier: createNoteVerifier(origin, createPublicKey(key)), statements: undefined, now })
@@ -38,7 +38,7 @@ describe("the doctor's signing check", () => {
   })
 
   it("passes with the ledger's own key, and fails for a wrong key, a missing key, or a wrong origin", async () => {
-    const { file } = await adoptNewKey()
+    const { file } = await registerNewKey()
     createKeyFile(join(directory, 'other.pem'))
     expect(await check(file)).toMatchObject([{ verdict: 'ok' }])
     expect(await check(join(directory, 'other.pem'))).toMatchObject([
@@ -51,22 +51,22 @@ describe("the doctor's signing check", () => {
   })
 
   it('fails if external checkpoint storage is missing, unreachable, ahead of the event store, or used by another ledger', async () => {
-    const { file, key } = await adoptNewKey()
+    const { file, key } = await registerNewKey()
     const sink = join(directory, 'sink')
-    const sinkFinding = async () => (await check(file, sink))[1]
-    expect(await sinkFinding()).toMatchObject({ verdict: 'ok', message: expect.stringMatching(/no checkpoint yet/) })
+    const checkSink = async () => (await check(file, sink))[1]
+    expect(await checkSink()).toMatchObject({ verdict: 'ok', message: expect.stringMatching(/no checkpoint yet/) })
     await openCheckpointStream(store).add({ size: 3, root: emptyRoot, note: signCheckpoint(key, 3), createdAt: now(), revision: 0 }, 'id')
-    expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/the directory .* does not exist/) })
+    expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/the directory .* does not exist/) })
     mkdirSync(sink)
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(key, 2))
-    expect(await sinkFinding()).toMatchObject({
+    expect(await checkSink()).toMatchObject({
       verdict: 'ok',
       message: expect.stringMatching(/covers 2 events, and the latest checkpoint in the store covers 3/),
     })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(key, 4))
-    expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
+    expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(createKeyFile(join(directory, 'foreign.pem')), 1))
-    expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/from another ledger/) })
+    expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/from another ledger/) })
     expect((await check(file, 'https://127.0.0.1:9/x'))[1]).toMatchObject({
       verdict: 'fix',
       message: expect.stringMatching(/did not respond/),

@@ -63,7 +63,7 @@ describe('room-ledger doctor', () => {
     expect(readdirSync(directory)).toEqual([])
   })
 
-  it('explains that no test callback is sent in sandbox mode or with an invalid URL', async () => {
+  it('skips the test callback in sandbox mode, and rejects an invalid --callback URL', async () => {
     expect((await run({}, '--callback')).lines.at(-1)).toMatch(/^skip {2}test .*requires a real vendor/)
     expect(await run({}, '--callback', 'nonsense')).toMatchObject({
       code: 1,
@@ -74,15 +74,25 @@ describe('room-ledger doctor', () => {
   it('passes with valid settings and skips the checkpoint storage check when it is not configured', async () => {
     const { code, lines, stderr } = await run(await createValidEnv())
     expect([code, stderr]).toEqual([0, ''])
-    const [notes, others] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))
-    expect(others!.map((line) => line.slice(0, 18).trim())).toEqual(
+    const [notes, checkLines] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))
+    expect(checkLines!.map((line) => line.slice(0, 18).trim())).toEqual(
       ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'store', 'callbacks', 'vendor', 'clock', 'connection'].map(
         (topic) => `${topic === 'sink' ? 'skip' : 'ok  '}  ${topic}`,
       ),
     )
     expect(existsSync(join(directory, 'ledger.db'))).toBe(false)
-    const decisions = ['LEDGER_ORIGIN', 'AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'REQUIRE_REASON', 'LIVE_CALLBACK_ALLOWED_IPS']
-    expect(notes!.map((line) => /^note {2}production {4}(\w+)/.exec(line)?.[1])).toEqual([...decisions, 'PUBLIC_URL', 'TRUSTED_PROXIES'])
+    const recommendedSettings = [
+      'LEDGER_ORIGIN',
+      'AUDIT_CHECKPOINT_SINK',
+      'AUDIT_SIGNING_KEY_FILE',
+      'REQUIRE_REASON',
+      'LIVE_CALLBACK_ALLOWED_IPS',
+    ]
+    expect(notes!.map((line) => /^note {2}production {4}(\w+)/.exec(line)?.[1])).toEqual([
+      ...recommendedSettings,
+      'PUBLIC_URL',
+      'TRUSTED_PROXIES',
+    ])
   })
 
   it.runIf(process.platform !== 'win32')('lists each file that other users can access, with the chmod command that fixes it', async () => {
@@ -90,8 +100,8 @@ describe('room-ledger doctor', () => {
     chmodSync(directory, 0o755)
     writeFileSync(join(directory, 'directory.db'), '')
     chmodSync(join(directory, 'directory.db'), 0o640)
-    const files = (await run(env)).lines.filter((line) => line.startsWith('note  files'))
-    expect(files).toEqual([
+    const fileNotes = (await run(env)).lines.filter((line) => line.startsWith('note  files'))
+    expect(fileNotes).toEqual([
       expect.stringContaining(`(mode 755): chmod 700 ${directory}`),
       expect.stringContaining(`(mode 640): chmod 600 ${join(directory, 'directory.db')}`),
     ])

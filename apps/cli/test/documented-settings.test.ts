@@ -11,9 +11,9 @@ import { checkProductionReadiness } from '../src/doctor/doctor.js'
 const loadDocumentedSettings = async (...pages: readonly (readonly [page: string, text: string])[]) => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-documented-'))
   onTestFinished(() => rm(directory, { recursive: true }))
-  const text = (await Promise.all(pages.map(([page, part]) => codeOf(`docs/how-to/${page}.md`, part)))).join('')
-  const filledIn = text.replace('APP_ID=…', 'APP_ID=1400000000').replaceAll('…', () => randomBytes(32).toString('hex'))
-  await writeFile(join(directory, '.env'), filledIn)
+  const text = (await Promise.all(pages.map(([page, searchText]) => codeOf(`docs/how-to/${page}.md`, searchText)))).join('')
+  const envFileContent = text.replace('APP_ID=…', 'APP_ID=1400000000').replaceAll('…', () => randomBytes(32).toString('hex'))
+  await writeFile(join(directory, '.env'), envFileContent)
   return readSettings(withEnvFile({}, join(directory, '.env')))
 }
 
@@ -36,6 +36,6 @@ it("finds the ledger origin and the vendor app ID in the production guide's sett
 })
 
 it('does not require an API keys file with the settings from the OIDC guide', async () => {
-  const missing = (await loadDocumentedSettings(['use-oidc', 'OIDC_ISSUER='])).problems.map(({ variable }) => variable)
-  expect(missing.filter((variable) => !variable.startsWith('LIVE_'))).toEqual([])
+  const invalidVariables = (await loadDocumentedSettings(['use-oidc', 'OIDC_ISSUER='])).problems.map(({ variable }) => variable)
+  expect(invalidVariables.filter((variable) => !variable.startsWith('LIVE_'))).toEqual([])
 })

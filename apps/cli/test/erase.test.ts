@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
 
-const ownerChange = (roomId: string, owner: string, EventTime: number) =>
+const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>
   JSON.stringify({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: roomId,
@@ -21,14 +21,14 @@ const createLedger = () => {
 
 it('erases an account from all data files while the service is stopped, and prints the result', async () => {
   const { directory, run } = createLedger()
-  const filesContaining = (text: string) => readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes(text))
-  const callbacks = join(directory, 'callbacks.ndjson')
-  writeFileSync(callbacks, [ownerChange('a', 'xyzzy', 1774546156000), ownerChange('b', 'carla', 1774546157000)].join('\n'))
-  expect(await run('import', callbacks)).toMatchObject({ code: 0 })
-  rmSync(callbacks)
+  const findFilesContaining = (text: string) => readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes(text))
+  const callbacksFile = join(directory, 'callbacks.ndjson')
+  writeFileSync(callbacksFile, [buildOwnerChange('a', 'xyzzy', 1774546156000), buildOwnerChange('b', 'carla', 1774546157000)].join('\n'))
+  expect(await run('import', callbacksFile)).toMatchObject({ code: 0 })
+  rmSync(callbacksFile)
 
-  const counted = await run('erase', 'xyzzy', '--reason', 'Asked for', '--dry-run')
-  expect(JSON.parse(counted.stdout)).toEqual({
+  const dryRun = await run('erase', 'xyzzy', '--reason', 'Asked for', '--dry-run')
+  expect(JSON.parse(dryRun.stdout)).toEqual({
     rooms: 1,
     events: 1,
     mentions: { total: 0, kept: 0, items: [] },
@@ -39,20 +39,20 @@ it('erases an account from all data files while the service is stopped, and prin
     code: 1,
     stderr: expect.stringContaining('in use in these rooms: a, b'),
   })
-  expect(filesContaining('xyzzy')).not.toEqual([])
+  expect(findFilesContaining('xyzzy')).not.toEqual([])
 
-  const erased = await run('erase', 'xyzzy', '--reason', 'Asked for')
-  expect(JSON.parse(erased.stdout)).toMatchObject({ status: 'done', rooms: 1, events: 1, reason: 'Asked for' })
-  expect(filesContaining('xyzzy')).toEqual([])
+  const erasure = await run('erase', 'xyzzy', '--reason', 'Asked for')
+  expect(JSON.parse(erasure.stdout)).toMatchObject({ status: 'done', rooms: 1, events: 1, reason: 'Asked for' })
+  expect(findFilesContaining('xyzzy')).toEqual([])
   expect(JSON.parse((await run('erase', 'xyzzy', '--reason', 'x', '--dry-run')).stdout)).toMatchObject({ rooms: 0, events: 0 })
 })
 
 it('erases the accounts listed in a file, skips an account in use, and prevents erased data from being imported again', async () => {
   const { directory, run } = createLedger()
   const changes = [
-    ownerChange('live_张三', 'dora', 1774546155000),
-    ownerChange('a', '张三', 1774546156000),
-    ownerChange('b', 'auth0|7', 1774546157000),
+    buildOwnerChange('live_张三', 'dora', 1774546155000),
+    buildOwnerChange('a', '张三', 1774546156000),
+    buildOwnerChange('b', 'auth0|7', 1774546157000),
   ]
   writeFileSync(join(directory, 'callbacks.ndjson'), changes.join('\n'))
   await run('import', 'callbacks.ndjson')

@@ -18,21 +18,21 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   let secret: string
   let relay: Server
   /** The byte counts at which the relay truncates responses. Each successful response consumes one entry. */
-  const cuts: number[] = []
+  const truncationPoints: number[] = []
   const pathTo = (name: string): string => join(directory, name)
-  const lineCount = (name: string): number => readFileSync(pathTo(name), 'utf8').trimEnd().split('\n').length
+  const countLines = (name: string): number => readFileSync(pathTo(name), 'utf8').trimEnd().split('\n').length
   const run = (args: readonly string[], env: Record<string, string> = {}) => callProgram(args, env, directory)
-  const api = async (path: string, method = 'GET', body?: object): Promise<string> => {
+  const callApi = async (path: string, method = 'GET', body?: object): Promise<string> => {
     const headers = { Authorization: `Bearer ${secret}`, Prefer: 'wait=10', ...(body && { 'Content-Type': 'application/json' }) }
     const response = await fetch(`${url}${path}`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
     expect(response.ok).toBe(true)
     return response.text()
   }
-  const exportArgs = (out: string) => {
+  const buildExportArgs = (outputFile: string) => {
     const { port } = relay.address() as AddressInfo
-    return ['export', '--url', `http://127.0.0.1:${port}`, '--key-file', 'secret', '--out', pathTo(out)]
+    return ['export', '--url', `http://127.0.0.1:${port}`, '--key-file', 'secret', '--out', pathTo(outputFile)]
   }
-  const runExport = (out: string, ...extraArgs: string[]) => run([...exportArgs(out), ...extraArgs])
+  const runExport = (outputFile: string, ...extraArgs: string[]) => run([...buildExportArgs(outputFile), ...extraArgs])
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'room-ledger-export-'))
@@ -44,30 +44,30 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     url = await urlOf(service)
     sandbox.setCallback(`${url}/callbacks/live`, token)
     for (const roomId of ['one', 'two', 'three']) {
-      await api('/v1/rooms', 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: `for ${roomId}` })
+      await callApi('/v1/rooms', 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: `for ${roomId}` })
     }
     // Save the checkpoint the way PowerShell does: as UTF-16 with CRLF line endings.
     writeFileSync(
       pathTo('old.txt'),
-      Buffer.from(`\uFEFF${(await api('/v1/audit/checkpoints/latest')).replaceAll('\n', '\r\n')}`, 'utf16le'),
+      Buffer.from(`\uFEFF${(await callApi('/v1/audit/checkpoints/latest')).replaceAll('\n', '\r\n')}`, 'utf16le'),
     )
-    writeFileSync(pathTo('key.vkey'), await api('/v1/audit/public-key?format=vkey'))
-    writeFileSync(pathTo('key.pem'), await api('/v1/audit/public-key'))
-    await api('/v1/rooms/one/owner', 'PUT', { newOwner: 'ben' })
+    writeFileSync(pathTo('key.vkey'), await callApi('/v1/audit/public-key?format=vkey'))
+    writeFileSync(pathTo('key.pem'), await callApi('/v1/audit/public-key'))
+    await callApi('/v1/rooms/one/owner', 'PUT', { newOwner: 'ben' })
     relay = createServer((clientRequest, response) => {
       request(`${url}${clientRequest.url}`, { headers: clientRequest.headers }, (upstream) => {
-        const max = upstream.statusCode === 200 ? (cuts.shift() ?? Infinity) : Infinity
+        const maxBytes = upstream.statusCode === 200 ? (truncationPoints.shift() ?? Infinity) : Infinity
         response.writeHead(upstream.statusCode!, upstream.headers)
-        let sent = 0
+        let sentBytes = 0
         upstream.on('data', (chunk: Buffer) => {
-          if (sent + chunk.length <= max) {
+          if (sentBytes + chunk.length <= maxBytes) {
             response.write(chunk)
           } else {
-            response.write(chunk.subarray(0, max - sent), () => response.destroy())
+            response.write(chunk.subarray(0, maxBytes - sentBytes), () => response.destroy())
           }
-          sent += chunk.length
+          sentBytes += chunk.length
         })
-        upstream.on('end', () => void (sent <= max && response.end()))
+        upstream.on('end', () => void (sentBytes <= maxBytes && response.end()))
       }).end()
     }).listen(0, '127.0.0.1')
     await once(relay, 'listening')
@@ -84,20 +84,22 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     expect(await runExport('all.ndjson')).toMatchObject({ code: 0, stdout: expect.stringMatching(/all\.ndjson: \d+ events\. Verify it/) })
     expect(existsSync(pathTo('all.ndjson.part'))).toBe(false)
     const vkey = readFileSync(pathTo('key.vkey'), 'utf8').trim()
-    const verified = {
+    const verifiedResult = {
       code: 0,
       stdout: expect.stringMatching(/^Verified: \d+ events\. This is the complete ledger room-ledger\.local\/tests/),
     }
-    expect(await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject(verified)
+    expect(await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject(verifiedResult)
     expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject({ code: 2 })
-    writeFileSync(pathTo('public-keys.json'), await api('/v1/audit/public-keys'))
-    expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(verified)
-    const continued = await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
-    expect(continued).toMatchObject(verified)
-    expect(continued.stdout).toMatch(/is consistent with the older checkpoint, which covers \d+ events/)
-    expect(continued.stderr).toMatch(/Verifying: \d+ of \d+ kB/)
-    const pem = ['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--origin']
-    expect(await run([...pem, 'other.example'])).toMatchObject({
+    writeFileSync(pathTo('public-keys.json'), await callApi('/v1/audit/public-keys'))
+    expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(
+      verifiedResult,
+    )
+    const checkpointResult = await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
+    expect(checkpointResult).toMatchObject(verifiedResult)
+    expect(checkpointResult.stdout).toMatch(/is consistent with the older checkpoint, which covers \d+ events/)
+    expect(checkpointResult.stderr).toMatch(/Verifying: \d+ of \d+ kB/)
+    const pemArgs = ['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--origin']
+    expect(await run([...pemArgs, 'other.example'])).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('belongs to the ledger room-ledger.local'),
     })
@@ -134,9 +136,9 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('resumes an interrupted download and completes the file', async () => {
-    cuts.push(2_000, 5_000)
+    truncationPoints.push(2_000, 5_000)
     expect(await runExport('cut-twice.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
-    expect(cuts).toEqual([])
+    expect(truncationPoints).toEqual([])
     expect(await run(['verify', pathTo('cut-twice.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/without gaps[^]*sealed/),
@@ -144,24 +146,24 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('resumes a partial download from an earlier run, discarding its incomplete last line', async () => {
-    const whole = readFileSync(pathTo('cut-twice.ndjson'), 'utf8')
-    writeFileSync(pathTo('left.ndjson.part'), whole.slice(0, whole.length / 2))
+    const fullExport = readFileSync(pathTo('cut-twice.ndjson'), 'utf8')
+    writeFileSync(pathTo('left.ndjson.part'), fullExport.slice(0, fullExport.length / 2))
     expect(await runExport('left.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
-    expect(readFileSync(pathTo('left.ndjson'), 'utf8')).toBe(whole)
-    writeFileSync(pathTo('left-2.ndjson.part'), whole)
+    expect(readFileSync(pathTo('left.ndjson'), 'utf8')).toBe(fullExport)
+    writeFileSync(pathTo('left-2.ndjson.part'), fullExport)
     expect(await runExport('left-2.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
-    writeFileSync(pathTo('other.ndjson.part'), whole.slice(0, whole.length / 2))
+    writeFileSync(pathTo('other.ndjson.part'), fullExport.slice(0, fullExport.length / 2))
     expect(await runExport('other.ndjson', '--room', 'two')).toMatchObject({ code: 2, stderr: expect.stringContaining('remove it') })
     expect(existsSync(pathTo('other.ndjson'))).toBe(false)
   })
 
   it('rejects an export that has no closing signature, but accepts it with a warning if --allow-unsealed is set', async () => {
-    const [head, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
+    const [header, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)
-    writeFileSync(pathTo('bare.ndjson'), `${head!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)
-    const verifyUnsealed = ['verify', pathTo('bare.ndjson'), '--key', pathTo('key.vkey')]
-    expect(await run(verifyUnsealed)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^NOT VERIFIED[^]*no seal/) })
-    expect(await run([...verifyUnsealed, '--allow-unsealed'])).toMatchObject({
+    writeFileSync(pathTo('bare.ndjson'), `${header!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)
+    const verifyArgs = ['verify', pathTo('bare.ndjson'), '--key', pathTo('key.vkey')]
+    expect(await run(verifyArgs)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^NOT VERIFIED[^]*no seal/) })
+    expect(await run([...verifyArgs, '--allow-unsealed'])).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^Verified: 0 events[^]*Warning: the export is not sealed/),
     })
@@ -180,10 +182,10 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('escapes control and bidirectional characters in its output', async () => {
-    const head = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').split('\n')[0]!
-    const rest = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').slice(head.length)
+    const header = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').split('\n')[0]!
+    const rest = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').slice(header.length)
     const unsafeName = '\u202e\u2066\u200f\u061c\u009b31m\u001b]0;x\u0007\u{e0041}'
-    writeFileSync(pathTo('odd.ndjson'), `${head.replace('{"', `{${JSON.stringify(unsafeName)}:1,"`)}${rest}`)
+    writeFileSync(pathTo('odd.ndjson'), `${header.replace('{"', `{${JSON.stringify(unsafeName)}:1,"`)}${rest}`)
     const { code, stdout, stderr } = await run(['verify', pathTo('odd.ndjson'), '--key', pathTo('key.vkey')])
     expect([code, stdout]).toEqual([1, expect.stringContaining('\\u202e')])
     expect(stdout + stderr).not.toMatch(/[^\P{C}\n]|[\u2028\u2029]/u)
@@ -204,15 +206,15 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('makes the export readable only by its owner, regardless of the umask or the permissions of a partial download', async () => {
-    const before = process.umask(0)
-    const exportedBy = async (out: string) => (await runProgram(exportArgs(out), {}, directory).ended).code
+    const originalUmask = process.umask(0)
+    const exportInSubprocess = async (outputFile: string) => (await runProgram(buildExportArgs(outputFile), {}, directory).ended).code
     try {
-      expect(await exportedBy('private.ndjson')).toBe(0)
-      const whole = readFileSync(pathTo('private.ndjson'), 'utf8')
-      writeFileSync(pathTo('opened.ndjson.part'), whole.slice(0, whole.length / 2), { mode: 0o666 })
-      expect(await exportedBy('opened.ndjson')).toBe(0)
+      expect(await exportInSubprocess('private.ndjson')).toBe(0)
+      const fullExport = readFileSync(pathTo('private.ndjson'), 'utf8')
+      writeFileSync(pathTo('opened.ndjson.part'), fullExport.slice(0, fullExport.length / 2), { mode: 0o666 })
+      expect(await exportInSubprocess('opened.ndjson')).toBe(0)
     } finally {
-      process.umask(before)
+      process.umask(originalUmask)
     }
     for (const name of ['private.ndjson', 'opened.ndjson']) {
       expect(statSync(pathTo(name)).mode & 0o777).toBe(0o600)
@@ -230,7 +232,7 @@ describe('the CLI, when exporting or verifying a ledger', () => {
 
   it('exports a complete CSV file', async () => {
     expect(await runExport('all.csv', '--format', 'csv', '--bom', '--types', 'OwnerChanged,RoomCreated')).toMatchObject({ code: 0 })
-    expect(lineCount('all.csv')).toBe(5)
+    expect(countLines('all.csv')).toBe(5)
   })
 
   it('creates no output file if the service is unreachable', async () => {
@@ -268,8 +270,8 @@ describe('the CLI, when exporting or verifying a ledger', () => {
       stderr: expect.stringContaining('was not found in the ledger'),
     })
     writeFileSync(pathTo('secret-2'), 'wrong')
-    const wrong = await run(['export', '--url', url, '--key-file', 'secret-2', '--out', 'x.ndjson'])
-    expect(wrong).toMatchObject({ code: 2, stderr: expect.stringContaining('rejected the key') })
+    const wrongKeyResult = await run(['export', '--url', url, '--key-file', 'secret-2', '--out', 'x.ndjson'])
+    expect(wrongKeyResult).toMatchObject({ code: 2, stderr: expect.stringContaining('rejected the key') })
     expect(existsSync(pathTo('x.ndjson.part'))).toBe(false)
   })
 })

@@ -33,29 +33,29 @@ describe.runIf(process.geteuid?.() === 0)('a command that runs as root', () => {
     })
 
   it('assigns new files to the owner of DATA_DIR, and preserves the owner and mode of the database after an erasure', async () => {
-    const ledger = join(dataDir, 'room-ledger.db')
+    const ledgerFile = join(dataDir, 'room-ledger.db')
     fs.writeFileSync(join(directory, 'callbacks'), JSON.stringify({ ...callback, EventTime: 1774546156000 }))
     await run('import', 'callbacks')
     expect(listFilesOfOtherUsers()).toEqual([])
-    fs.chmodSync(ledger, 0o640)
+    fs.chmodSync(ledgerFile, 0o640)
 
     await run('erase', 'xyzzy', '--reason', 'Requested')
 
     expect(listFilesOfOtherUsers()).toEqual([])
-    expect(fs.statSync(ledger).mode & 0o777).toBe(0o640)
+    expect(fs.statSync(ledgerFile).mode & 0o777).toBe(0o640)
     expect(fs.statSync(join(directory, 'callbacks')).uid).toBe(0)
   })
 
   it('keeps the owner and mode of a rotated signing key', async () => {
-    const key = join(dataDir, 'audit-key.pem')
-    createKeyFile(key)
-    fs.chownSync(key, serviceUser.uid, serviceUser.gid)
-    fs.chmodSync(key, 0o400)
+    const keyFile = join(dataDir, 'audit-key.pem')
+    createKeyFile(keyFile)
+    fs.chownSync(keyFile, serviceUser.uid, serviceUser.gid)
+    fs.chmodSync(keyFile, 0o400)
 
     await run('rotate-key')
 
     expect(listFilesOfOtherUsers()).toEqual([])
-    expect(fs.statSync(key).mode & 0o777).toBe(0o400)
+    expect(fs.statSync(keyFile).mode & 0o777).toBe(0o400)
   })
 
   it("makes the service's user the owner of a new API keys file", async () => {

@@ -28,13 +28,13 @@ beforeEach(async () => {
 })
 afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-const create = (roomId: string, owner: string, at: number): object => ({
+const buildCreateCallback = (roomId: string, owner: string, at: number): object => ({
   CallbackCommand: 'Live.CallbackAfterCreateRoom',
   RoomId: roomId,
   EventTime: at,
   RoomInfo: { RoomName: 'Morning', Owner_Account: owner, CreateTime: Math.floor(at / 1000) },
 })
-const changeOwner = (roomId: string, from: string, to: string, at: number): object => ({
+const buildOwnerChangeCallback = (roomId: string, from: string, to: string, at: number): object => ({
   CallbackCommand: 'Live.CallbackAfterChangeOwner',
   RoomId: roomId,
   EventTime: at,
@@ -42,14 +42,14 @@ const changeOwner = (roomId: string, from: string, to: string, at: number): obje
   CurrentOwner_Account: to,
 })
 /** Builds callback lines in which each room is created and then changes owner three times. */
-const callbackLines = (rooms: number): string[] =>
+const buildCallbackLines = (rooms: number): string[] =>
   Array.from({ length: rooms }, (_, n) => `room-${n}`).flatMap((roomId) => [
-    JSON.stringify({ body: create(roomId, 'a', startedAt) }),
-    ...['a', 'b', 'c'].map((from, n, all) =>
-      JSON.stringify({ body: changeOwner(roomId, from, all[n + 1] ?? 'd', startedAt + (n + 1) * 1_000) }),
+    JSON.stringify({ body: buildCreateCallback(roomId, 'a', startedAt) }),
+    ...['a', 'b', 'c'].map((from, n, owners) =>
+      JSON.stringify({ body: buildOwnerChangeCallback(roomId, from, owners[n + 1] ?? 'd', startedAt + (n + 1) * 1_000) }),
     ),
   ])
-const write = (content: string | Buffer): string => {
+const writeInputFile = (content: string | Buffer): string => {
   const file = join(directory, 'past.ndjson')
   writeFileSync(file, content)
   return file
@@ -73,31 +73,31 @@ const run = async (...args: string[]) => {
   expect(result.stdout + result.stderr).not.toContain(secretKey)
   return result
 }
-const withService = async (work: (url: string) => Promise<void>): Promise<void> => {
+const withService = async (task: (url: string) => Promise<void>): Promise<void> => {
   const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
   try {
-    await work(service.url)
+    await task(service.url)
   } finally {
     await service.stop()
   }
 }
 /** Runs the service in a separate process, so that it locks the SQLite file against the command. */
-const withProgram = async (work: (url: string) => Promise<void>): Promise<void> => {
+const withServiceProcess = async (task: (url: string) => Promise<void>): Promise<void> => {
   const service = serve(directory, env)
   try {
-    await work(await urlOf(service))
+    await task(await urlOf(service))
   } finally {
     service.kill('SIGTERM')
     expect((await service.ended).code).toBe(0)
   }
 }
 const call = callWith('a-key-for-trying')
-const ownersAt = async (url: string, roomId: string): Promise<unknown> => {
+const fetchOwnerTrail = async (url: string, roomId: string): Promise<unknown> => {
   const { body } = await call(`${url}/v1/rooms/${roomId}/owners`, 'GET')
   return [body.continuous, body.items.map(({ to }: { to: string }) => to)]
 }
 const completeTrail = [true, ['a', 'b', 'c', 'd']]
-const eventsInStore = async (): Promise<number> => {
+const countStoredEvents = async (): Promise<number> => {
   const store = await openSqliteEventStore(join(directory, 'ledger.db'))
   let count = 0
   for await (const _ of store.readAll({ prefixes: ['room-'] })) {
@@ -106,7 +106,7 @@ const eventsInStore = async (): Promise<number> => {
   await store.close()
   return count
 }
-const counts = (recorded: number, duplicate: number, rejected = 0, quarantined = 0): string =>
+const formatSummary = (recorded: number, duplicate: number, rejected = 0, quarantined = 0): string =>
   `${recorded} recorded, ${duplicate} duplicates, ${quarantined} quarantined, 0 stored, 0 ignored, ${rejected} rejected.\n`
 
 describe('importing approval callbacks (before-hooks)', () => {
@@ -114,8 +114,8 @@ describe('importing approval callbacks (before-hooks)', () => {
     const command = 'Live.CallbackBeforeSendGift'
     env['LIVE_CALLBACK_KEEP'] = command
     const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(startedAt).toISOString() })
-    // An import through the service sends 500 lines per request, and a direct import takes all of them at once.
-    const file = write(`${line}\n`.repeat(501))
+    // An import through the service sends 500 lines per request, whereas a direct import processes all 501 in one batch.
+    const file = writeInputFile(`${line}\n`.repeat(501))
     const keyFile = join(directory, 'admin.key')
     writeFileSync(keyFile, 'a-key-for-trying')
     const countGifts = async (): Promise<number> => (await readLogOf(env['EVENT_STORE_URL']!, 'callbackKept-')).length
@@ -131,24 +131,24 @@ describe('importing approval callbacks (before-hooks)', () => {
 
 describe('importing while the service is stopped', () => {
   it('imports out-of-order callbacks and ignores duplicates from a later import or delivery', async () => {
-    const file = write(`${callbackLines(20).toReversed().join('\n')}\n`)
-    expect(await run(file)).toMatchObject({ code: 0, stdout: counts(80, 0) })
-    expect(await run(file)).toMatchObject({ code: 0, stdout: counts(0, 80) })
+    const file = writeInputFile(`${buildCallbackLines(20).toReversed().join('\n')}\n`)
+    expect(await run(file)).toMatchObject({ code: 0, stdout: formatSummary(80, 0) })
+    expect(await run(file)).toMatchObject({ code: 0, stdout: formatSummary(0, 80) })
     expect([existsSync(`${file}.progress`), existsSync(`${file}.rejected`)]).toEqual([false, false])
     await withService(async (url) => {
       for (const roomId of ['room-0', 'room-19']) {
-        expect(await ownersAt(url, roomId)).toEqual(completeTrail)
+        expect(await fetchOwnerTrail(url, roomId)).toEqual(completeTrail)
       }
       const query = 'SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom&contenttype=json'
-      const live = await call(`${url}/callbacks/live?${query}`, 'POST', create('room-3', 'a', startedAt))
-      expect(live).toMatchObject({ status: 200, body: { ActionStatus: 'OK' } })
+      const response = await call(`${url}/callbacks/live?${query}`, 'POST', buildCreateCallback('room-3', 'a', startedAt))
+      expect(response).toMatchObject({ status: 200, body: { ActionStatus: 'OK' } })
       expect((await call(`${url}/v1/rooms/room-3/history`, 'GET')).body.items).toHaveLength(4)
     })
   })
 
   it('imports the valid lines, and writes invalid ones to a file with their line numbers and reasons', async () => {
-    const good = callbackLines(1)
-    const bad: [line: string | Buffer, why: RegExp][] = [
+    const validLines = buildCallbackLines(1)
+    const invalidLines: [line: string | Buffer, why: RegExp][] = [
       ['{"body":', /not JSON/],
       ['[]', /must be a JSON object/],
       ['{"body":{},"more":1}', /"more" is not a known field/],
@@ -162,35 +162,35 @@ describe('importing while the service is stopped', () => {
       [Buffer.from([0x7b, 0xff, 0x7d]), /not valid UTF-8/],
       [`{"body":"${'x'.repeat(2 * 1024 * 1024)}"}`, /longer than 2097152 bytes/],
     ]
-    const lines = ['', ...bad.flatMap(([line], n) => [line, good[n] ?? '  '])]
-    const file = write(Buffer.concat(lines.flatMap((line) => [Buffer.from(line), Buffer.from('\r\n')])))
+    const lines = ['', ...invalidLines.flatMap(([line], n) => [line, validLines[n] ?? '  '])]
+    const file = writeInputFile(Buffer.concat(lines.flatMap((line) => [Buffer.from(line), Buffer.from('\r\n')])))
     const { code, stdout } = await run(file)
-    expect([code, stdout]).toEqual([1, expect.stringContaining(counts(4, 0, bad.length))])
+    expect([code, stdout]).toEqual([1, expect.stringContaining(formatSummary(4, 0, invalidLines.length))])
     expect(stdout).toContain(`${file}.rejected`)
     const rejected = readRejected(file)
-    expect(rejected.map(({ line }) => line)).toEqual(bad.map((_, n) => 2 + 2 * n))
-    for (const [n, [, why]] of bad.entries()) {
-      expect(rejected[n]!.why).toMatch(why)
+    expect(rejected.map(({ line }) => line)).toEqual(invalidLines.map((_, n) => 2 + 2 * n))
+    for (const [n, [, reason]] of invalidLines.entries()) {
+      expect(rejected[n]!.why).toMatch(reason)
     }
     expect(rejected[0]!.text).toBe('{"body":')
     expect(statSync(`${file}.rejected`).mode & 0o077).toBe(0)
 
     expect(await run(file), 'a second run rejects the same').toMatchObject({
       code: 1,
-      stdout: expect.stringContaining(counts(0, 4, bad.length)),
+      stdout: expect.stringContaining(formatSummary(0, 4, invalidLines.length)),
     })
     expect(readRejected(file)).toEqual(rejected)
   })
 
   it('keeps every digit of a long numeric account ID', async () => {
-    const file = write(
+    const file = writeInputFile(
       `\uFEFF{"body":{"CallbackCommand":"Live.CallbackAfterCreateRoom","RoomId":"r","EventTime":${startedAt},"RoomInfo":{"Owner_Account":144115216631667826}}}`,
     )
-    expect(await run(file)).toMatchObject({ code: 0, stdout: counts(1, 0) })
+    expect(await run(file)).toMatchObject({ code: 0, stdout: formatSummary(1, 0) })
     await withService(async (url) => {
       expect((await call(`${url}/v1/rooms/r`, 'GET')).body).toMatchObject({ owner: '144115216631667826' })
-      const record = await fetch(`${url}/v1/audit/export`, { headers: { Authorization: 'Bearer a-key-for-trying' } })
-      expect(await record.text()).toMatch(/"Owner_Account\\":144115216631667826.*"receivedFrom":"import"/)
+      const response = await fetch(`${url}/v1/audit/export`, { headers: { Authorization: 'Bearer a-key-for-trying' } })
+      expect(await response.text()).toMatch(/"Owner_Account\\":144115216631667826.*"receivedFrom":"import"/)
     })
   })
 
@@ -203,95 +203,98 @@ describe('importing while the service is stopped', () => {
     [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
     [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'secret'], 'no response from'],
   ])('rejects the arguments %j with an explanation and does not import anything', async (args, message) => {
-    write(callbackLines(1).join('\n'))
+    writeInputFile(buildCallbackLines(1).join('\n'))
     writeFileSync(join(directory, 'past.zip'), 'PK\u0003\u0004')
-    writeFileSync(join(directory, 'cut-off.json'), `[${callbackLines(1).join(',')}`)
+    writeFileSync(join(directory, 'cut-off.json'), `[${buildCallbackLines(1).join(',')}`)
     writeFileSync(join(directory, 'secret'), 'a-key-for-trying')
     expect(await run(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
     expect(existsSync(join(directory, 'past.ndjson.progress'))).toBe(false)
   })
 
   it('imports a gzipped, pretty-printed array and rejects only the callback that has no timestamp', async () => {
-    const callbacks = [...callbackLines(20).map((line) => JSON.parse(line).body), changeOwner('room-0', 'd', 'e', 0)]
-    const file = write(gzipSync(JSON.stringify(callbacks, null, 2)))
-    expect(await run(file)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(80, 0, 1)) })
+    const callbacks = [...buildCallbackLines(20).map((line) => JSON.parse(line).body), buildOwnerChangeCallback('room-0', 'd', 'e', 0)]
+    const file = writeInputFile(gzipSync(JSON.stringify(callbacks, null, 2)))
+    expect(await run(file)).toMatchObject({ code: 1, stdout: expect.stringContaining(formatSummary(80, 0, 1)) })
     expect(readRejected(file)).toEqual([{ line: 81, why: expect.stringMatching(/without a time/), text: expect.stringContaining('"e"') }])
-    expect(await eventsInStore()).toBe(80)
+    expect(await countStoredEvents()).toBe(80)
   })
 
   it('imports into EventStoreDB', async () => {
     const double = await startDouble()
     onTestFinished(() => double.close())
     Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: keyForTests() })
-    expect(await run(write(callbackLines(20).join('\n')))).toMatchObject({ code: 0, stdout: counts(80, 0) })
-    await withService(async (url) => expect(await ownersAt(url, 'room-7')).toEqual(completeTrail))
+    expect(await run(writeInputFile(buildCallbackLines(20).join('\n')))).toMatchObject({ code: 0, stdout: formatSummary(80, 0) })
+    await withService(async (url) => expect(await fetchOwnerTrail(url, 'room-7')).toEqual(completeTrail))
   })
 })
 
 describe('an interrupted import', () => {
-  const lines = callbackLines(6_000)
-  const bad = Array.from({ length: 10 }, (_, n) => `{"bad":${n}}`)
+  const lines = buildCallbackLines(6_000)
+  const invalidLines = Array.from({ length: 10 }, (_, n) => `{"bad":${n}}`)
   /** An invalid line precedes every 2,400 valid lines. */
-  const mixed = bad.flatMap((line, n) => [line, ...lines.slice(n * 2_400, (n + 1) * 2_400)]).join('\n')
+  const mixedContent = invalidLines.flatMap((line, n) => [line, ...lines.slice(n * 2_400, (n + 1) * 2_400)]).join('\n')
   const waitForProgress = (file: string) =>
     eventually(() => existsSync(`${file}.progress`) && JSON.parse(readFileSync(`${file}.progress`, 'utf8')).tally.recorded > 0)
 
   it('resumes after being killed twice without duplicating events or rejected lines', async () => {
-    const file = write(mixed)
+    const file = writeInputFile(mixedContent)
     for (let n = 0; n < 2; n += 1) {
       const program = start(file)
       await waitForProgress(file)
       program.kill('SIGKILL')
       await program.ended
     }
-    const last = await run(file)
-    expect(last.stderr).toMatch(/^Resuming after line \d+\.\n/)
-    expect(last.code).toBe(1)
-    expect(readRejected(file).map(({ text }) => text)).toEqual(bad)
-    expect(await eventsInStore()).toBe(lines.length)
+    const finalRun = await run(file)
+    expect(finalRun.stderr).toMatch(/^Resuming after line \d+\.\n/)
+    expect(finalRun.code).toBe(1)
+    expect(readRejected(file).map(({ text }) => text)).toEqual(invalidLines)
+    expect(await countStoredEvents()).toBe(lines.length)
   })
 
   it('explains how to resume after SIGINT, and refuses to resume if the file or the target ledger has changed', async () => {
-    const file = write(mixed)
+    const file = writeInputFile(mixedContent)
     const program = start(file)
     await waitForProgress(file)
     program.kill('SIGINT')
     expect((await program.ended).code).toBe(1)
     expect(program.stdout()).toMatch(/\nStopped after line \d+\. Run the same command again to continue\.\n$/)
 
-    writeFileSync(file, mixed.replace('room-5998', 'room-XXXX'))
+    writeFileSync(file, mixedContent.replace('room-5998', 'room-XXXX'))
     expect(await run(file)).toMatchObject({
       code: 1,
       stdout: '',
       stderr: expect.stringMatching(/has changed since[^]*Delete .*\.progress/),
     })
-    writeFileSync(file, mixed)
+    writeFileSync(file, mixedContent)
     const originalEnv = { ...env }
-    const elsewhere = join(directory, 'elsewhere')
-    Object.assign(env, { DATA_DIR: elsewhere, EVENT_STORE_URL: `sqlite:${join(elsewhere, 'other.db')}` })
+    const otherDataDir = join(directory, 'elsewhere')
+    Object.assign(env, { DATA_DIR: otherDataDir, EVENT_STORE_URL: `sqlite:${join(otherDataDir, 'other.db')}` })
     expect(await run(file)).toMatchObject({
       code: 1,
       stdout: '',
       stderr: expect.stringMatching(/started with a different ledger \(sqlite:.*ledger\.db\)\. Delete/),
     })
     Object.assign(env, originalEnv)
-    for (const end of ['', '-wal', '-shm', '-head']) {
-      rmSync(join(directory, `ledger.db${end}`), { force: true })
+    for (const suffix of ['', '-wal', '-shm', '-head']) {
+      rmSync(join(directory, `ledger.db${suffix}`), { force: true })
     }
     expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/has been replaced since the import/) })
     rmSync(`${file}.progress`)
-    writeFileSync(file, [bad[0], ...callbackLines(10)].join('\n'))
-    const fresh = await run(file)
-    expect([fresh.stderr, fresh.stdout]).toEqual([expect.not.stringContaining('Resuming'), expect.stringContaining(counts(40, 0, 1))])
+    writeFileSync(file, [invalidLines[0], ...buildCallbackLines(10)].join('\n'))
+    const freshRun = await run(file)
+    expect([freshRun.stderr, freshRun.stdout]).toEqual([
+      expect.not.stringContaining('Resuming'),
+      expect.stringContaining(formatSummary(40, 0, 1)),
+    ])
   })
 })
 
 describe('importing while the service is running', () => {
   it('suggests --service if the SQLite file is in use, and imports through the service', async () => {
-    const file = write([...callbackLines(300), 'no line', `{"body":"${'\\u0001'.repeat(50_000)}"}`].join('\n'))
+    const file = writeInputFile([...buildCallbackLines(300), 'no line', `{"body":"${'\\u0001'.repeat(50_000)}"}`].join('\n'))
     writeFileSync(join(directory, 'secret'), 'a-key-for-trying\n')
     writeFileSync(join(directory, 'other'), 'no-such-key\n')
-    await withProgram(async (url) => {
+    await withServiceProcess(async (url) => {
       expect(await run(file)).toMatchObject({
         code: 1,
         stdout: '',
@@ -302,13 +305,13 @@ describe('importing while the service is running', () => {
         stderr: expect.stringMatching(/rejected the key in other/),
       })
       const serviceArgs = ['--service', url, '--key-file', 'secret']
-      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(1_200, 0, 2)) })
+      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(formatSummary(1_200, 0, 2)) })
       expect(readRejected(file).map(({ line, why }) => [line, why])).toEqual([
         [1_201, 'the line is not JSON'],
         [1_202, expect.stringMatching(/more than 250000 bytes as JSON/)],
       ])
-      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(0, 1_200, 2)) })
-      expect(await ownersAt(url, 'room-299')).toEqual(completeTrail)
+      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(formatSummary(0, 1_200, 2)) })
+      expect(await fetchOwnerTrail(url, 'room-299')).toEqual(completeTrail)
     })
   })
 })

@@ -14,10 +14,10 @@ beforeEach(() => {
   file = join(directory, 'keys.json')
   return () => rmSync(directory, { recursive: true })
 })
-const keys = (...args: readonly string[]) => callProgram(['keys', ...args], { API_KEYS_FILE: 'keys.json' }, directory)
+const runKeys = (...args: readonly string[]) => callProgram(['keys', ...args], { API_KEYS_FILE: 'keys.json' }, directory)
 
 it('creates an API keys file that only its owner can read, and prints only the new secret', async () => {
-  const { code, stdout } = await keys('add', 'dashboard', '--scopes', 'rooms:read, admin', '--may-act-for')
+  const { code, stdout } = await runKeys('add', 'dashboard', '--scopes', 'rooms:read, admin', '--may-act-for')
 
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^[\da-f]{64}\n$/)])
   expect(openApiKeys(file).verify(stdout.trim())).toMatchObject({ id: 'dashboard', scopes: ['rooms:read', 'admin'], mayActFor: true })
@@ -30,10 +30,10 @@ it('lists and removes API keys in a UTF-16 file, editing the file in place', asy
   writeFileSync(file, `\uFEFF${JSON.stringify(entries)}`, 'utf16le')
   const { ino, mode } = statSync(file)
 
-  expect((await keys('list')).stdout).toMatch(/^ID .*\nfirst +admin +no\nsecond +rooms:read +no\n$/)
-  expect(await keys('remove', 'first')).toMatchObject({ code: 0 })
+  expect((await runKeys('list')).stdout).toMatch(/^ID .*\nfirst +admin +no\nsecond +rooms:read +no\n$/)
+  expect(await runKeys('remove', 'first')).toMatchObject({ code: 0 })
 
-  expect(JSON.parse((await keys('list', '--json')).stdout)).toEqual([{ id: 'second', scopes: ['rooms:read'], mayActFor: false }])
+  expect(JSON.parse((await runKeys('list', '--json')).stdout)).toEqual([{ id: 'second', scopes: ['rooms:read'], mayActFor: false }])
   expect(statSync(file)).toMatchObject({ ino, mode })
 })
 
@@ -47,13 +47,13 @@ it.each([
   const content = JSON.stringify([keyEntry('first-secret', ['admin'], 'first')])
   writeFileSync(file, content)
 
-  expect(await keys(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
+  expect(await runKeys(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
   expect(readFileSync(file, 'utf8')).toBe(content)
 })
 
 it('does not overwrite an invalid API keys file', async () => {
   writeFileSync(file, '[{')
-  expect(await keys('add', 'first', '--scopes', 'admin')).toMatchObject({ code: 1, stdout: '' })
+  expect(await runKeys('add', 'first', '--scopes', 'admin')).toMatchObject({ code: 1, stdout: '' })
   expect(readFileSync(file, 'utf8')).toBe('[{')
 })
 

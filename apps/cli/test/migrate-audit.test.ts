@@ -22,14 +22,14 @@ const verifier = createNoteVerifier(origin, createPublicKey(privateKey))
 let directory: string
 let double: Double
 let server: EventStore
-const opened: { stop(): Promise<void> }[] = []
+const openResources: { stop(): Promise<void> }[] = []
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
   server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
 })
 afterEach(async () => {
-  for (const resource of opened.splice(0)) {
+  for (const resource of openResources.splice(0)) {
     await resource.stop()
   }
   await server.close()
@@ -39,7 +39,7 @@ afterEach(async () => {
 
 const openAudit = async (store: EventStore, name: string) => {
   const auditLog = await openAuditLog({ store, streams: merkleTreeStreams, file: join(directory, `audit-${name}.db`) })
-  opened.push(auditLog)
+  openResources.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)
   const auditor = createCheckpointSigner({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
@@ -52,7 +52,7 @@ it('preserves every Merkle root and can still sign checkpoints after migrating t
   const source = await openSqliteEventStore(join(directory, 'source.db'))
   const before = await openAudit(source, 'before')
   expect(await registerSigningKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })
-  const kinds = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
+  const streams = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
   const edgeCaseData = {
     text: 'lone \ud800, \u0000, "quotes", 名',
     big: 9_007_199_254_740_991,
@@ -61,27 +61,27 @@ it('preserves every Merkle root and can still sign checkpoints after migrating t
     '': null,
   }
   for (let n = 0; n < 60; n += 1) {
-    await source.append(kinds[(n * 5) % kinds.length]!, [createTestEvent(n, n % 7 === 0 ? { data: edgeCaseData } : {})], 'any')
+    await source.append(streams[(n * 5) % streams.length]!, [createTestEvent(n, n % 7 === 0 ? { data: edgeCaseData } : {})], 'any')
     if (n % 20 === 10) {
       await before.auditor.checkpointNow()
     }
   }
-  const last = await before.auditor.checkpointNow()
+  const lastCheckpoint = await before.auditor.checkpointNow()
 
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ difference: undefined })
-  const back = await openSqliteEventStore(join(directory, 'back.db'))
-  expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ difference: undefined })
+  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ difference: undefined })
   const roots = listRoots(before.auditLog)
-  for (const [name, store] of Object.entries({ server, back })) {
+  for (const [name, store] of Object.entries({ server, back: roundTripStore })) {
     const after = await openAudit(store, name)
     expect(listRoots(after.auditLog)).toEqual(roots)
-    expect((await after.auditor.checkpointNow()).note).toBe(last.note)
+    expect((await after.auditor.checkpointNow()).note).toBe(lastCheckpoint.note)
     await store.append('room-a', [createTestEvent(100)], 'any')
-    expect((await after.auditor.checkpointNow()).size).toBe(last.size + 1)
+    expect((await after.auditor.checkpointNow()).size).toBe(lastCheckpoint.size + 1)
     expect(await openCheckpointStream(store).page(10)).toHaveLength(5)
   }
-  for (const resource of opened.splice(0)) {
+  for (const resource of openResources.splice(0)) {
     await resource.stop()
   }
-  await Promise.all([source.close(), back.close()])
+  await Promise.all([source.close(), roundTripStore.close()])
 })

@@ -18,7 +18,7 @@ const openFeed = (store: EventStore) => {
     feed,
     consumers,
     /** Reads a consumer's pending events and acknowledges the given number of them. */
-    read: async (name: string, acknowledged: number): Promise<string[]> => {
+    read: async (name: string, acknowledgeCount: number): Promise<string[]> => {
       const { registration, progress } = (await consumers.find(name))!
       const from = await feed.locate(progress.acked)
       if (!from.ok) {
@@ -28,9 +28,9 @@ const openFeed = (store: EventStore) => {
       const page = await feed.readPage({ from: from.place, filter: { types }, limit: 100, waitMs: 0, signal: new AbortController().signal })
       await consumers.markDelivered(name, page.place)
       const events = page.events.map((text) => JSON.parse(text) as { id: string; cursor: string })
-      const upTo = await feed.locate(events[acknowledged - 1]?.cursor ?? progress.acked)
-      if (upTo.ok) {
-        await consumers.acknowledge(name, upTo.place)
+      const lastAcknowledged = await feed.locate(events[acknowledgeCount - 1]?.cursor ?? progress.acked)
+      if (lastAcknowledged.ok) {
+        await consumers.acknowledge(name, lastAcknowledged.place)
       }
       return events.map(({ id }) => id)
     },
@@ -40,36 +40,36 @@ const openFeed = (store: EventStore) => {
 it('preserves feed consumers and their read positions when migrating from SQLite to EventStoreDB', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const double = await startDouble()
-  const file = await openSqliteEventStore(join(directory, 'ledger.db'))
+  const sqliteStore = await openSqliteEventStore(join(directory, 'ledger.db'))
   const server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
-  const before = openFeed(file)
-  await appendEvents(file, ledgerStreamName, buildEvent('LedgerBegun'))
+  const before = openFeed(sqliteStore)
+  await appendEvents(sqliteStore, ledgerStreamName, buildEvent('LedgerBegun'))
   for (const n of [1, 2, 3, 4, 5, 6]) {
-    await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
+    await appendEvents(sqliteStore, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
   }
-  const wanted = { from: 'start', cursor: 'start', types: undefined, createdBy: 'me' }
-  await before.consumers.register({ ...wanted, name: 'removed' })
-  await before.consumers.register({ ...wanted, name: 'all' })
-  await before.consumers.register({ ...wanted, name: 'some', types: ['RoomUpdated'] })
+  const consumerOptions = { from: 'start', cursor: 'start', types: undefined, createdBy: 'me' }
+  await before.consumers.register({ ...consumerOptions, name: 'removed' })
+  await before.consumers.register({ ...consumerOptions, name: 'all' })
+  await before.consumers.register({ ...consumerOptions, name: 'some', types: ['RoomUpdated'] })
   await before.consumers.remove('removed', 'me')
-  const all = await before.read('all', 4)
-  const some = await before.read('some', 1)
+  const allEventIds = await before.read('all', 4)
+  const filteredEventIds = await before.read('some', 1)
   await appendEvents(server, 'unrelated', buildEvent('Noted'))
 
-  expect(await migrateLog(file, server, withoutProgress)).toMatchObject({ difference: undefined })
+  expect(await migrateLog(sqliteStore, server, withoutProgress)).toMatchObject({ difference: undefined })
   const after = openFeed(server)
   expect(await after.consumers.list()).toEqual(await before.consumers.list())
   for (const name of ['all', 'some']) {
     expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))
   }
-  expect(await after.read('all', 0)).toEqual(all.slice(4))
-  expect(await after.read('some', 0)).toEqual(some.slice(1))
-  expect([all.length, some.length]).toEqual([6, 2])
+  expect(await after.read('all', 0)).toEqual(allEventIds.slice(4))
+  expect(await after.read('some', 0)).toEqual(filteredEventIds.slice(1))
+  expect([allEventIds.length, filteredEventIds.length]).toEqual([6, 2])
 
   for (const { feed } of [before, after]) {
     feed.stop()
   }
-  await Promise.all([file.close(), server.close()])
+  await Promise.all([sqliteStore.close(), server.close()])
   await double.close()
   await rm(directory, { recursive: true })
 })

@@ -42,20 +42,20 @@ it('preserves all events when migrating to EventStoreDB and back', async () => {
   await source.append('room-%2F -"é', [createTestEvent(0, { data: edgeCaseData }), createTestEvent(1, { metadata: {} })], 'noStream')
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
 
-  const back = await openSqliteEventStore(join(directory, 'back.db'))
-  expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
-  expect(await readLogContent(back)).toEqual(await readLogContent(source))
-  await back.close()
+  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
+  expect(await readLogContent(roundTripStore)).toEqual(await readLogContent(source))
+  await roundTripStore.close()
 })
 
 it('copies every event even if the last entry in the log is a stream tombstone', async () => {
   await migrateLog(source, server, withoutProgress)
   double.log.tombstone('room-0', 'any')
 
-  const back = await openSqliteEventStore(join(directory, 'back.db'))
-  expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ copied: 120, difference: undefined })
-  expect(await readLogContent(back)).toEqual(await readLogContent(source))
-  await back.close()
+  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ copied: 120, difference: undefined })
+  expect(await readLogContent(roundTripStore)).toEqual(await readLogContent(source))
+  await roundTripStore.close()
 })
 
 it('does not lose, duplicate, or reorder events when the connection drops before or after a commit', async () => {
@@ -97,9 +97,9 @@ it('keeps feed cursors valid and identical after a migration to EventStoreDB', a
   const cursors = await listCursors(source)
   expect(cursors).toHaveLength(107)
   expect(await listCursors(server)).toEqual(cursors)
-  const inLog = await Array.fromAsync(server.readAll({ prefixes: ['room-'] }))
+  const roomEvents = await Array.fromAsync(server.readAll({ prefixes: ['room-'] }))
   const feed = createFeed({ store: server })
   for (const [index, cursor] of cursors.entries()) {
-    expect(await feed.locate(cursor)).toEqual({ ok: true, place: { position: inLog[index]!.position, cursor } })
+    expect(await feed.locate(cursor)).toEqual({ ok: true, place: { position: roomEvents[index]!.position, cursor } })
   }
 })

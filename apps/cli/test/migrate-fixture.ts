@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend, RecordedEvent } from '#store'
 import type { ProgressRunner } from '../src/progress.js'
 
-export const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => undefined)
+export const withoutProgress: ProgressRunner = (_name, _total, task) => task(() => undefined)
 
-export const createTestEvent = (n: number, extra: Partial<EventToAppend> = {}): EventToAppend => ({
+export const createTestEvent = (n: number, overrides: Partial<EventToAppend> = {}): EventToAppend => ({
   id: randomUUID(),
   type: 'RoomUpdated',
   data: { n },
   metadata: { recordedAt: new Date(1_700_000_000_000 + n).toISOString(), salt: randomUUID() },
-  ...extra,
+  ...overrides,
 })
 
 /** Appends one event to each listed stream, in order. */

@@ -24,17 +24,17 @@ const logs = fc.array(
 )
 
 /** Simulates a crash during an append, either before it reaches the store or after it is written but not acknowledged. */
-const killedAt = (store: EventStore, appends: number, written: boolean): EventStore => {
-  let left = appends
+const createCrashingStore = (store: EventStore, appends: number, isWritten: boolean): EventStore => {
+  let remainingAppends = appends
   return {
     ...store,
-    append: async (...append) => {
-      left -= 1
-      if (left >= 0) {
-        return store.append(...append)
+    append: async (...args) => {
+      remainingAppends -= 1
+      if (remainingAppends >= 0) {
+        return store.append(...args)
       }
-      if (written) {
-        await store.append(...append)
+      if (isWritten) {
+        await store.append(...args)
       }
       throw new StoreUnavailableError('killed')
     },
@@ -49,28 +49,28 @@ it('copies any log exactly, even if the migration crashes repeatedly and the tar
       const [source, target] = [createMemoryStore(), createMemoryStore()]
       const ids = new Set<string>()
       for (const { stream, events } of log) {
-        const fresh = events.filter(({ id }) => !ids.has(id) && ids.add(id))
-        if (fresh.length > 0) {
-          await source.append(stream, fresh, 'any')
+        const newEvents = events.filter(({ id }) => !ids.has(id) && ids.add(id))
+        if (newEvents.length > 0) {
+          await source.append(stream, newEvents, 'any')
         }
       }
-      const foreign = { id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }
-      await target.append('unrelated-stream', [foreign], 'noStream')
+      const unrelatedEvent = { id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }
+      await target.append('unrelated-stream', [unrelatedEvent], 'noStream')
 
       for (const { appends, written } of kills) {
-        await migrateLog(source, killedAt(target, appends, written), withoutProgress).catch((error: Error) => {
+        await migrateLog(source, createCrashingStore(target, appends, written), withoutProgress).catch((error: Error) => {
           if (error.message !== 'killed') {
             throw error
           }
         })
-        await target.append('unrelated-stream', [{ ...foreign, id: crypto.randomUUID() }], 'any')
+        await target.append('unrelated-stream', [{ ...unrelatedEvent, id: crypto.randomUUID() }], 'any')
       }
-      const migrated = await migrateLog(source, target, withoutProgress)
+      const result = await migrateLog(source, target, withoutProgress)
 
       const expected = await readLogContent(source)
       expect((await readLogContent(target)).filter(({ stream }) => stream !== 'unrelated-stream')).toEqual(expected)
-      expect(migrated).toMatchObject({ difference: undefined, source: { count: expected.length }, target: migrated.source })
-      expect(migrated.found + migrated.copied).toBe(expected.length)
+      expect(result).toMatchObject({ difference: undefined, source: { count: expected.length }, target: result.source })
+      expect(result.found + result.copied).toBe(expected.length)
     }),
     { numRuns: casesOf(1_000) },
   )

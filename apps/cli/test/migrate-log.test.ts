@@ -24,16 +24,16 @@ describe('migrateLog', () => {
   }
 
   it('verifies an empty source and leaves the target empty', async () => {
-    const migrated = await migrateLog(createMemoryStore(), target, withoutProgress)
-    expect(migrated).toMatchObject({ found: 0, copied: 0, difference: undefined, source: { count: 0 } })
+    const result = await migrateLog(createMemoryStore(), target, withoutProgress)
+    expect(result).toMatchObject({ found: 0, copied: 0, difference: undefined, source: { count: 0 } })
     expect(await readLogContent(target)).toEqual([])
   })
 
   it('reports 100% progress at the end of the copy and verification steps', async () => {
     const steps: Record<string, readonly [done: number, of: number]> = {}
-    await migrateLog(source, target, async (name, total, work) => {
+    await migrateLog(source, target, async (name, total, task) => {
       let done = 0
-      const result = await work((count = 1) => void (done += count))
+      const result = await task((count = 1) => void (done += count))
       if (total !== undefined) {
         steps[name] = [done, total]
       }
@@ -65,9 +65,9 @@ describe('migrateLog', () => {
   ] as const)('reports the mismatch and writes nothing when an event in the target has a different %s value', async (field, change) => {
     await copyFirst(3, (event) => (event.position === 3n ? change(event) : {}))
     const before = await readLogContent(target)
-    const refused = migrateLog(source, target, withoutProgress)
-    await expect(refused).rejects.toThrow(/^The target contains ledger events that do not match the source.*Event 3 of the log/)
-    await expect(refused).rejects.toThrow(new RegExp(`room-a revision 1.*different: .*${field}`))
+    const migration = migrateLog(source, target, withoutProgress)
+    await expect(migration).rejects.toThrow(/^The target contains ledger events that do not match the source.*Event 3 of the log/)
+    await expect(migration).rejects.toThrow(new RegExp(`room-a revision 1.*different: .*${field}`))
     expect(await readLogContent(target)).toEqual(before)
   })
 
@@ -91,7 +91,7 @@ describe('migrateLog', () => {
   })
 
   it('stops if a service writes to the target during the copy', async () => {
-    const busy: EventStore = {
+    const concurrentlyWrittenStore: EventStore = {
       ...target,
       append: async (stream, events, expected) => {
         if (expected === 1) {
@@ -100,7 +100,9 @@ describe('migrateLog', () => {
         return target.append(stream, events, expected)
       },
     }
-    await expect(migrateLog(source, busy, withoutProgress)).rejects.toThrow(/room-a: the target has 3 events, but only 2 were copied/)
+    await expect(migrateLog(source, concurrentlyWrittenStore, withoutProgress)).rejects.toThrow(
+      /room-a: the target has 3 events, but only 2 were copied/,
+    )
   })
 
   it.each([
@@ -116,9 +118,9 @@ describe('migrateLog', () => {
           expected,
         ),
     }
-    const migrated = await migrateLog(source, corruptingStore, withoutProgress)
-    expect(migrated.difference).toMatch(/Event 5 of the log.*room-a revision 2.*different: metadata/)
-    expect(migrated.source.sha256).not.toBe(migrated.target.sha256)
+    const result = await migrateLog(source, corruptingStore, withoutProgress)
+    expect(result.difference).toMatch(/Event 5 of the log.*room-a revision 2.*different: metadata/)
+    expect(result.source.sha256).not.toBe(result.target.sha256)
   })
 
   it('fails verification if the target loses an event', async () => {
@@ -132,16 +134,16 @@ describe('migrateLog', () => {
         }
       },
     }
-    const migrated = await migrateLog(source, lossyStore, withoutProgress)
-    expect([migrated.source.count, migrated.target.count]).toEqual([7, 6])
-    expect(migrated.difference).toMatch(/Event 4 of the log/)
+    const result = await migrateLog(source, lossyStore, withoutProgress)
+    expect([result.source.count, result.target.count]).toEqual([7, 6])
+    expect(result.difference).toMatch(/Event 4 of the log/)
   })
 
   it('allows copying unrelated streams into a store that already contains a ledger', async () => {
-    const notes = createMemoryStore()
-    await appendToStreams(notes, ['notes-a', 'notes-b'])
+    const notesStore = createMemoryStore()
+    await appendToStreams(notesStore, ['notes-a', 'notes-b'])
     await migrateLog(source, target, withoutProgress)
-    expect(await migrateLog(notes, target, withoutProgress)).toMatchObject({ copied: 2, difference: undefined })
+    expect(await migrateLog(notesStore, target, withoutProgress)).toMatchObject({ copied: 2, difference: undefined })
   })
 
   it('fails if the source is empty but the target already contains ledger events', async () => {
@@ -159,15 +161,15 @@ describe('migrateLog', () => {
   })
 
   it('preserves the order even if the target would reorder concurrent appends', async () => {
-    let sent = 0
+    let appendCount = 0
     const reorderingStore: EventStore = {
       ...target,
-      append: async (...append) => {
-        // The first of each pair takes longer than the second.
-        for (let rounds = (sent++ + 1) % 2; rounds > 0; rounds -= 1) {
+      append: async (...args) => {
+        // The first append of each pair takes longer than the second.
+        for (let rounds = (appendCount++ + 1) % 2; rounds > 0; rounds -= 1) {
           await nextRound()
         }
-        return target.append(...append)
+        return target.append(...args)
       },
     }
     await appendToStreams(source, ['room-c', 'room-d', 'room-e', 'room-f'])
@@ -176,8 +178,8 @@ describe('migrateLog', () => {
   })
 
   it("fails when the source's earliest events were deleted and the loss is unacknowledged", async () => {
-    const shortened: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
-    await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(
+    const truncatedStore: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
+    await expect(migrateLog(truncatedStore, target, withoutProgress)).rejects.toThrow(
       /Nothing was written.*revision 0 of room-a.*POST \/v1\/audit\/restores/,
     )
   })
@@ -194,8 +196,10 @@ describe('migrateLog', () => {
   })
 
   it('includes the stream name in the error when an event is too large for the target', async () => {
-    const small: EventStore = { ...target, append: () => Promise.reject(new RangeError('above the size limit')) }
-    await expect(migrateLog(source, small, withoutProgress)).rejects.toThrow('Stream room-a, from revision 0: above the size limit')
+    const sizeLimitedStore: EventStore = { ...target, append: () => Promise.reject(new RangeError('above the size limit')) }
+    await expect(migrateLog(source, sizeLimitedStore, withoutProgress)).rejects.toThrow(
+      'Stream room-a, from revision 0: above the size limit',
+    )
   })
 
   it('does not copy streams that projections emitted', async () => {
@@ -214,21 +218,32 @@ describe('batchByStream', () => {
       yield { ...createTestEvent(n, { data: { text: 'x'.repeat(size) } }), stream, revision, position: BigInt(n) }
     }
   }
-  const sizes = async (log: AsyncIterable<RecordedEvent>) => {
-    const found: string[] = []
+  const describeBatches = async (log: AsyncIterable<RecordedEvent>) => {
+    const descriptions: string[] = []
     for await (const batch of batchByStream(log)) {
-      found.push(`${batch[0]!.stream} ${batch.length}`)
+      descriptions.push(`${batch[0]!.stream} ${batch.length}`)
     }
-    return found
+    return descriptions
   }
 
   it('batches only consecutive events of one stream, to preserve the log order', async () => {
-    expect(await sizes(generateLog(interleavedStreams))).toEqual(['room-a 1', 'room-b 1', 'room-a 1', 'erasures 1', 'room-a 2', 'room-b 1'])
+    expect(await describeBatches(generateLog(interleavedStreams))).toEqual([
+      'room-a 1',
+      'room-b 1',
+      'room-a 1',
+      'erasures 1',
+      'room-a 2',
+      'room-b 1',
+    ])
   })
 
   it('limits each batch to the maximum event count and size of a single append', async () => {
-    expect(await sizes(generateLog(Array.from({ length: 1_200 }, () => 'room-a')))).toEqual(['room-a 500', 'room-a 500', 'room-a 200'])
-    expect(await sizes(generateLog(['room-a', 'room-a', 'room-a'], 250_000))).toEqual(['room-a 2', 'room-a 1'])
-    expect(await sizes(generateLog(['room-a', 'room-a'], 900_000))).toEqual(['room-a 1', 'room-a 1'])
+    expect(await describeBatches(generateLog(Array.from({ length: 1_200 }, () => 'room-a')))).toEqual([
+      'room-a 500',
+      'room-a 500',
+      'room-a 200',
+    ])
+    expect(await describeBatches(generateLog(['room-a', 'room-a', 'room-a'], 250_000))).toEqual(['room-a 2', 'room-a 1'])
+    expect(await describeBatches(generateLog(['room-a', 'room-a'], 900_000))).toEqual(['room-a 1', 'room-a 1'])
   })
 })

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { createProgressReporter } from '../src/progress.js'
 
 /** Creates a fake standard error stream that may or may not be a terminal. */
-const output = (isTTY: boolean) => {
+const createOutput = (isTTY: boolean) => {
   let text = ''
   const stream = new Writable({
     write: (chunk: Buffer, _, done) => {
@@ -17,7 +17,7 @@ const output = (isTTY: boolean) => {
 
 describe('the progress indicator', () => {
   it('shows a bar that reaches 100% on a terminal', async () => {
-    const { stream, text } = output(true)
+    const { stream, text } = createOutput(true)
     await createProgressReporter(stream)('Copying', 2_000, async (advance) => {
       for (let n = 0; n < 2_000; n += 500) {
         advance(500)
@@ -28,14 +28,14 @@ describe('the progress indicator', () => {
   })
 
   it('shows a counter on a terminal if the total is unknown', async () => {
-    const { stream, text } = output(true)
+    const { stream, text } = createOutput(true)
     await createProgressReporter(stream)('Counting', undefined, async (advance) => advance(3))
     expect(text()).toMatch(/Counting\s+3 events/)
     expect(text()).not.toMatch(/NaN|%/)
   })
 
   it('prints one plain line per step if the output is not a terminal', async () => {
-    const { stream, text } = output(false)
+    const { stream, text } = createOutput(false)
     const runWithProgress = createProgressReporter(stream)
     await runWithProgress('Counting', undefined, async (advance) => advance())
     await runWithProgress('Copying', 3, async (advance) => advance(2))

@@ -21,19 +21,18 @@ const run = async (env: Readonly<Record<string, string>>, ...args: string[]) => 
   return result
 }
 
-const anEvent = (type: string, data: JsonObject) => ({
+const createEvent = (type: string, data: JsonObject) => ({
   id: randomUUID(),
   type,
   data,
   metadata: { occurredAt: '2026-01-01T00:00:00.000Z', recordedAt: '2026-01-01T00:00:00.000Z', source: 'callback' },
 })
-/** Writes the facts of one room. */
-const write = async (store: EventStore) => {
-  const facts = [anEvent('RoomCreated', { owner: 'anna' }), anEvent('OwnerChanged', { to: 'ben' })]
-  const written = await store.append('room-one', facts, 'noStream')
-  expect(written.ok).toBe(true)
+const writeRoomFacts = async (store: EventStore) => {
+  const facts = [createEvent('RoomCreated', { owner: 'anna' }), createEvent('OwnerChanged', { to: 'ben' })]
+  const result = await store.append('room-one', facts, 'noStream')
+  expect(result.ok).toBe(true)
 }
-const names = ['room-history', 'owner-trail']
+const projectionNames = ['room-history', 'owner-trail']
 
 describe('room-ledger projections, when no store is available', () => {
   it('lists the projection names', async () => {
@@ -70,20 +69,20 @@ describe('room-ledger projections, when no store is available', () => {
 })
 
 describe('room-ledger projections on SQLite', () => {
-  const env = () => ({ EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`, DATA_DIR: directory })
-  const open = () => openSqliteEventStore(join(directory, 'ledger.db'))
+  const getEnv = () => ({ EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`, DATA_DIR: directory })
+  const openStore = () => openSqliteEventStore(join(directory, 'ledger.db'))
   const createLedger = async () => {
-    const store = await open()
-    await write(store)
+    const store = await openStore()
+    await writeRoomFacts(store)
     await store.close()
   }
 
   it('prints a table in which every projection is running with no lag', async () => {
     await createLedger()
-    const { code, stdout, stderr } = await run(env(), 'status')
+    const { code, stdout, stderr } = await run(getEnv(), 'status')
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toMatch(/^name +status +version +epoch +position +head +lag +reason\n/)
-    for (const name of names) {
+    for (const name of projectionNames) {
       expect(stdout).toMatch(new RegExp(`^${name} +Running +3 +1 +(\\d+) +\\1 +0$`, 'm'))
     }
   })
@@ -93,19 +92,21 @@ describe('room-ledger projections on SQLite', () => {
     writeFileSync(join(directory, '.env'), 'EVENT_STORE_URL=sqlite:ledger.db\nDATA_DIR=.\n')
     const { code, stdout } = await run({}, 'status', '--json')
     expect(code).toBe(0)
-    expect(JSON.parse(stdout)).toMatchObject(names.map((name) => ({ name, status: 'Running', lag: 0, epoch: 1, stateReason: null })))
+    expect(JSON.parse(stdout)).toMatchObject(
+      projectionNames.map((name) => ({ name, status: 'Running', lag: 0, epoch: 1, stateReason: null })),
+    )
   })
 
   it('reports the start and the end of a rebuild', async () => {
     await createLedger()
-    const { code, stdout } = await run(env(), 'rebuild', 'owner-trail')
+    const { code, stdout } = await run(getEnv(), 'rebuild', 'owner-trail')
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail locally.*\nDone: owner-trail has caught up/)])
   })
 
   it('suggests GET /v1/projections if a running service has locked the database file', async () => {
-    const service = await open()
+    const service = await openStore()
     for (const args of [['status'], ['rebuild', 'owner-trail']]) {
-      const { code, stdout, stderr } = await run(env(), ...args)
+      const { code, stdout, stderr } = await run(getEnv(), ...args)
       expect([code, stdout]).toEqual([1, ''])
       expect(stderr).toMatch(/ledger\.db is in use by another process[^]*GET \/v1\/projections/)
     }
@@ -115,34 +116,34 @@ describe('room-ledger projections on SQLite', () => {
 
 describe('room-ledger projections on EventStoreDB', () => {
   let double: Double
-  const env = () => ({ EVENT_STORE_URL: double.url })
+  const getEnv = () => ({ EVENT_STORE_URL: double.url })
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())
   /** Deploys the projections and writes events, as a service would have done. */
   const createLedger = async (definitions: readonly ProjectionDefinition[] = projectionDefinitions) => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
     await projections(definitions, { check: validateProjection }).start()
-    await write(store)
+    await writeRoomFacts(store)
     await store.close()
   }
-  const json = async () => JSON.parse((await run(env(), 'status', '--json')).stdout)
+  const readStatusJson = async () => JSON.parse((await run(getEnv(), 'status', '--json')).stdout)
 
   it('reports undeployed projections without deploying them', async () => {
-    for (let time = 0; time < 2; time += 1) {
-      const { code, stdout } = await run(env(), 'status')
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      const { code, stdout } = await run(getEnv(), 'status')
       expect([code, stdout]).toEqual([1, expect.stringMatching(/^owner-trail +Stopped .*the projection is not deployed$/m)])
     }
-    const rebuilt = await run(env(), 'rebuild', 'owner-trail')
-    expect([rebuilt.code, rebuilt.stderr]).toEqual([1, expect.stringMatching(/does not exist\. Restart the service/)])
+    const rebuildResult = await run(getEnv(), 'rebuild', 'owner-trail')
+    expect([rebuildResult.code, rebuildResult.stderr]).toEqual([1, expect.stringMatching(/does not exist\. Restart the service/)])
   })
 
   it("reports projections as running, and increments a projection's epoch number when it is rebuilt", async () => {
     await createLedger()
-    await expect.poll(json).toMatchObject(names.map((name) => ({ name, status: 'Running', lag: 0, position: '1' })))
-    expect((await run(env(), 'status')).code).toBe(0)
-    const { code, stdout } = await run(env(), 'rebuild', 'owner-trail')
+    await expect.poll(readStatusJson).toMatchObject(projectionNames.map((name) => ({ name, status: 'Running', lag: 0, position: '1' })))
+    expect((await run(getEnv(), 'status')).code).toBe(0)
+    const { code, stdout } = await run(getEnv(), 'rebuild', 'owner-trail')
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail on the server.*\nDone: /)])
-    expect(await json()).toMatchObject([{ epoch: 1 }, { epoch: 2 }])
+    expect(await readStatusJson()).toMatchObject([{ epoch: 1 }, { epoch: 2 }])
   })
 
   it('exits with code 1 and prints the error of a faulted projection', async () => {
@@ -151,14 +152,14 @@ describe('room-ledger projections on EventStoreDB', () => {
     await createLedger(
       projectionDefinitions.map((definition) => (definition.name === 'room-history' ? { ...definition, source } : definition)),
     )
-    await expect.poll(async () => (await json())[0].status).toBe('Faulted')
-    const { code, stdout } = await run(env(), 'status')
+    await expect.poll(async () => (await readStatusJson())[0].status).toBe('Faulted')
+    const { code, stdout } = await run(getEnv(), 'status')
     expect([code, stdout]).toEqual([1, expect.stringMatching(/^room-history +Faulted .+TypeError.*$/m)])
   })
 
   it('reports missing permission to manage projections', async () => {
     double.faults.always({ on: 'projections', kind: 'denied' })
-    const { code, stderr } = await run(env(), 'status')
+    const { code, stderr } = await run(getEnv(), 'status')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/^EVENT_STORE_URL: .*\$admins/)])
   })
 })

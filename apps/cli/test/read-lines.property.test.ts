@@ -22,12 +22,12 @@ const writeAndReadLines = async (content: Buffer | string, from = { bytes: 0, li
   }
   return lines
 }
-const limit = 2 * 1024 * 1024
+const maxLineBytes = 2 * 1024 * 1024
 
 describe('reading a file line by line', () => {
   it('returns every line unchanged and can resume after any line', async () => {
     const text = fc.oneof(
-      fc.string({ unit: 'grapheme' }).filter((each) => !/[\n\r\uFEFF]/.test(each)),
+      fc.string({ unit: 'grapheme' }).filter((line) => !/[\n\r\uFEFF]/.test(line)),
       // These lengths are close to the chunk size in which the file is read.
       fc.integer({ min: 262_140, max: 262_148 }).map((length) => 'é'.repeat(length / 2)),
     )
@@ -56,10 +56,10 @@ describe('reading a file line by line', () => {
   })
 
   it('returns a line at the size limit in full, and truncates and flags a longer line', async () => {
-    const lines = await writeAndReadLines(`${'a'.repeat(limit)}\n${'b'.repeat(limit + 1)}\nlast`)
+    const lines = await writeAndReadLines(`${'a'.repeat(maxLineBytes)}\n${'b'.repeat(maxLineBytes + 1)}\nlast`)
     expect(lines.map(({ text, why }) => [text.length, why])).toEqual([
-      [limit, undefined],
-      [1_000, `the line is longer than ${limit} bytes`],
+      [maxLineBytes, undefined],
+      [1_000, `the line is longer than ${maxLineBytes} bytes`],
       [4, undefined],
     ])
   })
@@ -77,7 +77,7 @@ describe('reading a file line by line', () => {
 it('reports the end offset of each object in an array, so that an import can track its progress', async () => {
   writeFileSync(file, '[{"a":"é"},\n {"b":2}]')
   const records = await Array.fromAsync(await readRecords(file, { bytes: 0, lines: 0 }))
-  expect(records.map(({ text, end: lineEnding }) => [text, lineEnding])).toEqual([
+  expect(records.map(({ text, end }) => [text, end])).toEqual([
     ['{"a":"é"}', 11],
     ['{"b":2}', 21],
   ])

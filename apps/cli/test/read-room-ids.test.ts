@@ -14,8 +14,8 @@ const readIdsFrom = (content: string | Buffer): Promise<readonly string[]> => {
   return readRoomIds(file)
 }
 
-const rows = (delimiter: string, end = '\n'): string =>
-  ['room id,name', 'show-1,Morning', '0042,"Eve, ning"'].join(end).replaceAll(/,(?! )/g, delimiter)
+const buildTable = (delimiter: string, lineEnding = '\n'): string =>
+  ['room id,name', 'show-1,Morning', '0042,"Eve, ning"'].join(lineEnding).replaceAll(/,(?! )/g, delimiter)
 it.each<[string, string | Buffer]>([
   ['a list with one per line', 'show-1\n0042\n'],
   ['a list with comments, blank lines, and CRLF', '\uFEFF# mine\r\n\r\n show-1 \r\nshow-1\r\n0042'],
@@ -24,21 +24,21 @@ it.each<[string, string | Buffer]>([
   ['a quoted list', '"show-1"\n"0042"\n'],
   ['a quoted list with a header', '"roomId"\r\n"show-1"\r\n"0042"\r\n'],
   ['a list with a header', 'Room ID\nshow-1\n0042'],
-  ['a table', rows(',')],
+  ['a table', buildTable(',')],
   ['a table without a header', 'show-1,Morning\n0042,Evening\n'],
-  ['a table with semicolons', rows(';')],
-  ['a table with tabs, in UTF-16', Buffer.from(`\uFEFF${rows('\t', '\r\n')}`, 'utf16le')],
-  ['a table with empty rows', `${rows(',', '\r\n')}\r\n,\r\n\r\n`],
+  ['a table with semicolons', buildTable(';')],
+  ['a table with tabs, in UTF-16', Buffer.from(`\uFEFF${buildTable('\t', '\r\n')}`, 'utf16le')],
+  ['a table with empty rows', `${buildTable(',', '\r\n')}\r\n,\r\n\r\n`],
   ['a Markdown code block', '```csv\nshow-1\n0042\n```\n'],
   ['a JSON array', '["show-1", "0042"]'],
   ['a pretty-printed JSON array after a comment', '# rooms\n[\n  "show-1",\n  "0042"\n]\n'],
   ['a JSON array of objects', '[{"id": 1, "roomId": "show-1"}, {"id": 2, "roomId": "0042"}]'],
   ['a vendor response', '{"ErrorCode": 0, "Response": {"Next": "", "RoomList": [{"RoomId": "show-1"}, {"RoomId": "0042"}]}}'],
   ['one JSON object per line', '{"room_id": "show-1"}\n{"room_id": "0042"}\n'],
-  ['a table with a sep= line', `sep=;\r\n${rows(';', '\r\n')}`],
+  ['a table with a sep= line', `sep=;\r\n${buildTable(';', '\r\n')}`],
   ['a list with a sep= line', 'sep=;\nshow-1\n0042\n'],
-  ['a table with title rows', `Spring\nExported 1 March, 10:00\n\n${rows(',')}`],
-  ['a table with padded title rows', `Room IDs;\n;\n${rows(';')}`],
+  ['a table with title rows', `Spring\nExported 1 March, 10:00\n\n${buildTable(',')}`],
+  ['a table with padded title rows', `Room IDs;\n;\n${buildTable(';')}`],
   ['a table with a title and no header', 'Spring\nshow-1,Morning\n0042,Evening\n'],
   ['a list with a title and a header', 'Spring\n\nroom id\nshow-1\n0042\n'],
   ['a list with a title', 'Rooms to adopt\nshow-1\n0042\n'],
@@ -58,7 +58,7 @@ it.each<[string, string | Buffer]>([
       .map(formatCsvRow)
       .join(''),
   ],
-])('reads room IDs unchanged from %s', async (_how, content) => {
+])('reads room IDs unchanged from %s', async (_format, content) => {
   expect(await readIdsFrom(content)).toEqual(['show-1', '0042'])
 })
 

@@ -9,7 +9,7 @@ it.each([
   [['adopt'], 1, 'Specify either a file of room IDs'],
   [['verify', 'none', '--key', 'none'], 2, '--key: none cannot be read'],
   [['webhooks', 'list', '--service', 'http://127.0.0.1:9', '--key-file', 'none'], 1, '--key-file: none cannot be read'],
-])('runs with the arguments %j, exits with code %i, and prints the expected text', async (args, code, expectedOutput) => {
+])('responds to the arguments %j with exit code %i and the expected output', async (args, code, expectedOutput) => {
   const program = runProgram(args, {})
   expect(await program.ended).toMatchObject({ code })
   expect(program.output()).toContain(expectedOutput)

@@ -30,11 +30,11 @@ it.each([
   ['2 hr ago', '2026-12-26T18:00:00.000Z'],
   ['2小时前', '2026-12-26T18:00:00.000Z'],
   ['just now', '2026-12-26T20:00:00.000Z'],
-])('reads "%s" as %s', (text, instant) => {
+])('parses the typed time "%s" as %s', (text, instant) => {
   expect(parseTypedTime(text, 'local', now)).toBe(instant)
 })
 
-it.each(['', ' ', '5', '30 Feb 2026, 10:00', '25 Foo 2026', '25:00', 'soon 14:05'])('rejects "%s"', (text) => {
+it.each(['', ' ', '5', '30 Feb 2026, 10:00', '25 Foo 2026', '25:00', 'soon 14:05'])('rejects "%s" as a time', (text) => {
   expect(parseTypedTime(text, 'local', now)).toBeUndefined()
 })
 
@@ -49,7 +49,7 @@ it.each([
   ['February 2024', '2024-02-01', '2024-02-29'],
   ['2026年12月', '2026-12-01', '2026-12-31'],
   ['1 Feb 2025 – 28 Feb 2025', '2025-02-01', '2025-02-28'],
-])('reads "%s" as the days from %s to %s', (text, first, last) => {
+])('parses "%s" as the date range from %s to %s', (text, first, last) => {
   expect(parseTypedDays(text, 'local', now)).toEqual({ first, last })
 })
 

@@ -14,41 +14,41 @@ describe('simulated client actions', () => {
   })
   afterEach(() => Promise.all([sandbox.close(), receiver.close()]))
 
-  const room = async () => (await vendor.rooms()).find((item) => item['roomId'] === 'r')
-  const lastCallback = async () => {
+  const getRoom = async () => (await vendor.rooms()).find((item) => item['roomId'] === 'r')
+  const getLastCallback = async () => {
     await sandbox.idle()
     return receiver.received.at(-1)
   }
 
   const setTimers = async (body: unknown) => expect((await vendor.control('PUT', 'timers', body)).status).toBe(200)
-  const waitForDestroy = () => eventually(async () => (await room())?.['status'] === 'destroyed')
+  const waitForDestroy = () => eventually(async () => (await getRoom())?.['status'] === 'destroyed')
   const staysActive = async () => {
     await new Promise((resolve) => setTimeout(resolve, 150))
-    return (await room())?.['status'] === 'active'
+    return (await getRoom())?.['status'] === 'active'
   }
 
   it('includes the acting account and its platform in the callback', async () => {
     expect((await vendor.act('r', 'alice', 'rename', { roomName: 'New', clientIp: '10.1.2.3' })).status).toBe(200)
-    expect(await lastCallback()).toMatchObject({
+    expect(await getLastCallback()).toMatchObject({
       query: { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', OptPlatform: 'Android', ClientIP: '10.1.2.3' },
       body: { Operator_Account: 'alice', RoomInfo: { RoomName: 'New' } },
     })
     await vendor.act('r', 'alice', 'update', { coverUrl: 'https://x', platform: 'iOS' })
-    expect(await lastCallback()).toMatchObject({ query: { OptPlatform: 'iOS' }, body: { RoomInfo: { CoverURL: 'https://x' } } })
+    expect(await getLastCallback()).toMatchObject({ query: { OptPlatform: 'iOS' }, body: { RoomInfo: { CoverURL: 'https://x' } } })
   })
 
   it('creates, transfers, and destroys a room', async () => {
     await vendor.act('own', 'bob', 'create', { roomName: 'Mine' })
-    expect(await lastCallback()).toMatchObject({
+    expect(await getLastCallback()).toMatchObject({
       body: { Operator_Account: 'bob', RoomInfo: { RoomId: 'own', RoomName: 'Mine', Owner_Account: 'bob' } },
     })
     await vendor.act('own', 'bob', 'transferOwner', { newOwner: 'carol' })
-    expect(await lastCallback()).toMatchObject({
+    expect(await getLastCallback()).toMatchObject({
       body: { Operator_Account: 'bob', OriginalOwner_Account: 'bob', CurrentOwner_Account: 'carol' },
     })
     expect((await vendor.act('own', 'bob', 'dissolve')).body).toMatchObject({ ok: false, errorCode: 100006 })
     expect((await vendor.act('own', 'carol', 'dissolve')).status).toBe(200)
-    expect(await lastCallback()).toMatchObject({ body: { Operator_Account: 'carol', EventType: 'DestroyByUser', RoomId: 'own' } })
+    expect(await getLastCallback()).toMatchObject({ body: { Operator_Account: 'carol', EventType: 'DestroyByUser', RoomId: 'own' } })
   })
 
   it('sends member callbacks when a user enters, goes offline, comes back online, and leaves', async () => {
@@ -72,7 +72,7 @@ describe('simulated client actions', () => {
         EventTime: expect.any(Number),
       })),
     )
-    expect(await room()).toMatchObject({ members: [], viewCount: 1 })
+    expect(await getRoom()).toMatchObject({ members: [], viewCount: 1 })
     expect((await vendor.act('r', 'bob', 'leave')).body).toMatchObject({ errorCode: 100005 })
   })
 
@@ -88,7 +88,7 @@ describe('simulated client actions', () => {
     ['a rename without a name', { roomId: 'r', account: 'alice', action: 'rename' }, 400],
     ['an action in an unknown room', { roomId: 'x', account: 'bob', action: 'enter' }, 409],
     ['a transfer without a new owner', { roomId: 'r', account: 'alice', action: 'transferOwner' }, 409],
-  ])('rejects %s', async (_what, body, status) => {
+  ])('rejects %s', async (_description, body, status) => {
     expect((await vendor.control('POST', 'act', body)).status).toBe(status)
   })
 
@@ -110,7 +110,7 @@ describe('simulated client actions', () => {
       expect(await staysActive()).toBe(true)
       await vendor.act('r', 'bob', 'leave')
       expect(await waitForDestroy()).toBe(true)
-      expect(await lastCallback()).toMatchObject({
+      expect(await getLastCallback()).toMatchObject({
         query: { OptPlatform: 'Unknown' },
         body: {
           CallbackCommand: 'Live.CallbackAfterDestroyRoom',

@@ -5,26 +5,26 @@ import { startSandbox } from './support/vendor.js'
 describe('the callback configuration', () => {
   it('can be created, updated, and read, and determines which callbacks are sent', async () => {
     const [{ sandbox, vendor }, receiver] = await Promise.all([startSandbox(), startReceiver()])
-    const config = (command: string, body: unknown = {}) => vendor.call(command, body, { service: 'live_config' })
-    const code = async (command: string, body: unknown = {}) => (await config(command, body)).ErrorCode
-    const wanted = { Url: receiver.url, CallbackCommandList: ['Live.CallbackAfterDestroyRoom'] }
+    const callConfigApi = (command: string, body: unknown = {}) => vendor.call(command, body, { service: 'live_config' })
+    const getErrorCode = async (command: string, body: unknown = {}) => (await callConfigApi(command, body)).ErrorCode
+    const callbackConfig = { Url: receiver.url, CallbackCommandList: ['Live.CallbackAfterDestroyRoom'] }
 
-    expect(await code('get_callback')).toBe(100301)
-    expect(await code('update_callback', wanted)).toBe(100301)
-    expect(await code('set_callback', { ...wanted, Url: 'ftp://x' })).toBe(100002)
-    expect(await code('set_callback', { Url: receiver.url })).toBe(100002)
-    expect(await code('set_callback', wanted)).toBe(0)
-    expect(await code('set_callback', wanted)).toBe(100300)
-    expect(await code('update_callback', wanted)).toBe(0)
-    expect((await config('get_callback')).Response).toEqual(wanted)
+    expect(await getErrorCode('get_callback')).toBe(100301)
+    expect(await getErrorCode('update_callback', callbackConfig)).toBe(100301)
+    expect(await getErrorCode('set_callback', { ...callbackConfig, Url: 'ftp://x' })).toBe(100002)
+    expect(await getErrorCode('set_callback', { Url: receiver.url })).toBe(100002)
+    expect(await getErrorCode('set_callback', callbackConfig)).toBe(0)
+    expect(await getErrorCode('set_callback', callbackConfig)).toBe(100300)
+    expect(await getErrorCode('update_callback', callbackConfig)).toBe(0)
+    expect((await callConfigApi('get_callback')).Response).toEqual(callbackConfig)
 
-    expect(await code('get_callback_token')).toBe(100302)
-    expect(await code('set_callback_token', { Token: 't' })).toBe(100002)
-    expect(await code('set_callback_token', { Token: 't', IsTokenEnable: false })).toBe(0)
-    expect((await config('get_callback_token')).Response).toEqual({ Token: 't', IsTokenEnable: false })
-    expect(await code('set_callback_token', { Token: 'x'.repeat(129) })).toBe(100002)
-    expect(await code('set_callback_token', { Token: 'x'.repeat(128) })).toBe(0)
-    expect((await config('get_callback_token')).Response).toEqual({ Token: 'x'.repeat(128), IsTokenEnable: false })
+    expect(await getErrorCode('get_callback_token')).toBe(100302)
+    expect(await getErrorCode('set_callback_token', { Token: 't' })).toBe(100002)
+    expect(await getErrorCode('set_callback_token', { Token: 't', IsTokenEnable: false })).toBe(0)
+    expect((await callConfigApi('get_callback_token')).Response).toEqual({ Token: 't', IsTokenEnable: false })
+    expect(await getErrorCode('set_callback_token', { Token: 'x'.repeat(129) })).toBe(100002)
+    expect(await getErrorCode('set_callback_token', { Token: 'x'.repeat(128) })).toBe(0)
+    expect((await callConfigApi('get_callback_token')).Response).toEqual({ Token: 'x'.repeat(128), IsTokenEnable: false })
 
     await vendor.create('r')
     await vendor.code('destroy_room', { RoomId: 'r' })

@@ -6,7 +6,7 @@ import { defaultSandboxSettings, type Sandbox } from '../src/index.js'
 import { eventually, startReceiver, type TestReceiver } from './support/receiver.js'
 import { startSandbox, type VendorClient } from './support/vendor.js'
 
-const ok = () => 200
+const respondOk = () => 200
 
 describe('the sandbox, when sending callbacks', () => {
   let sandbox: Sandbox
@@ -14,14 +14,14 @@ describe('the sandbox, when sending callbacks', () => {
   let receiver: TestReceiver
   let respond: () => number | Promise<number>
   beforeEach(async () => {
-    respond = ok
+    respond = respondOk
     receiver = await startReceiver(() => respond())
     ;({ sandbox, vendor } = await startSandbox({ callbackUrl: `${receiver.url}/callbacks/live`, callbackTimeoutMs: 60_000 }))
   })
   afterEach(() => Promise.all([sandbox.close(), receiver.close()]))
 
   const waitForCallback = (count: number) => eventually(() => receiver.received.length >= count && receiver.received[count - 1])
-  const bodies = async () => {
+  const waitForBodies = async () => {
     await sandbox.idle()
     return receiver.received.map((callback) => callback.body)
   }
@@ -66,7 +66,7 @@ describe('the sandbox, when sending callbacks', () => {
     expect(await update({ RoomName: 'Before', Category: [] })).toBe(0)
     await update({ RoomName: 'After', Notice: 'Welcome' })
     await update({ Notice: 'Bye' })
-    const [, first, second, ...more] = await bodies()
+    const [, first, second, ...extraCallbacks] = await waitForBodies()
     expect(first).toMatchObject({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', Operator_Account: 'administrator' })
     expect(first?.['RoomInfo']).toEqual({
       RoomId: 'r',
@@ -81,7 +81,7 @@ describe('the sandbox, when sending callbacks', () => {
       CustomInfo: '',
     })
     expect(second?.['RoomInfo']).toEqual(first?.['RoomInfo'])
-    expect(more).toEqual([])
+    expect(extraCallbacks).toEqual([])
   })
 
   it('omits ClientIP and OptPlatform for an owner change, and sends no callback if the owner is unchanged', async () => {
@@ -135,18 +135,18 @@ describe('the sandbox, when sending callbacks', () => {
 
   it('reports only the metadata and admins that changed', async () => {
     await vendor.create('r')
-    const set = () => vendor.code('set_room_metadata', { RoomId: 'r', Metadata: [{ Key: 'k', Value: 'v' }] })
-    await set()
-    await set()
+    const setMetadata = () => vendor.code('set_room_metadata', { RoomId: 'r', Metadata: [{ Key: 'k', Value: 'v' }] })
+    await setMetadata()
+    await setMetadata()
     await vendor.code('del_room_metadata', { RoomId: 'r', Keys: ['k', 'other'] })
     await vendor.code('modify_admin', { RoomId: 'r', OpType: 'add', Admin_Account: ['a', 'b'] })
     await vendor.code('modify_admin', { RoomId: 'r', OpType: 'delete', Admin_Account: ['b', 'zz'] })
-    const common = { Operator_Account: 'administrator', RoomId: 'r', EventTime: expect.any(Number) }
-    expect((await bodies()).slice(1)).toEqual([
-      { ...common, CallbackCommand: 'Live.CallbackAfterSetMetadata', Metadata: [{ Key: 'k', Value: 'v' }] },
-      { ...common, CallbackCommand: 'Live.CallbackAfterDelMetadata', Keys: ['k'] },
-      { ...common, CallbackCommand: 'Live.CallbackAfterModifyAdmin', Admin_Account: ['a', 'b'], opType: 'add' },
-      { ...common, CallbackCommand: 'Live.CallbackAfterModifyAdmin', Admin_Account: ['b'], opType: 'delete' },
+    const commonFields = { Operator_Account: 'administrator', RoomId: 'r', EventTime: expect.any(Number) }
+    expect((await waitForBodies()).slice(1)).toEqual([
+      { ...commonFields, CallbackCommand: 'Live.CallbackAfterSetMetadata', Metadata: [{ Key: 'k', Value: 'v' }] },
+      { ...commonFields, CallbackCommand: 'Live.CallbackAfterDelMetadata', Keys: ['k'] },
+      { ...commonFields, CallbackCommand: 'Live.CallbackAfterModifyAdmin', Admin_Account: ['a', 'b'], opType: 'add' },
+      { ...commonFields, CallbackCommand: 'Live.CallbackAfterModifyAdmin', Admin_Account: ['b'], opType: 'delete' },
     ])
     expect(receiver.received.at(-1)?.query).not.toHaveProperty('OptPlatform')
   })
@@ -169,12 +169,12 @@ describe('the sandbox, when sending callbacks', () => {
   })
 
   it("sends a room's callbacks in order, one at a time, over keep-alive connections", async () => {
-    let open = 0
-    let maxOpen = 0
+    let inFlight = 0
+    let maxInFlight = 0
     respond = async () => {
-      maxOpen = Math.max(maxOpen, (open += 1))
+      maxInFlight = Math.max(maxInFlight, (inFlight += 1))
       await new Promise((resolve) => setTimeout(resolve, 5))
-      open -= 1
+      inFlight -= 1
       return 200
     }
     await vendor.create('r')
@@ -182,31 +182,31 @@ describe('the sandbox, when sending callbacks', () => {
     for (const ActivityStatus of statuses) {
       await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus } })
     }
-    const receivedStatuses = (await bodies()).slice(1).map((body) => (body['RoomInfo'] as Record<string, unknown>)['ActivityStatus'])
+    const receivedStatuses = (await waitForBodies()).slice(1).map((body) => (body['RoomInfo'] as Record<string, unknown>)['ActivityStatus'])
     expect(receivedStatuses).toEqual(statuses)
-    expect(maxOpen).toBe(1)
+    expect(maxInFlight).toBe(1)
     expect(new Set(receiver.received.map((callback) => callback.connection)).size).toBeLessThan(5)
   })
 
   it('never repeats an EventTime within a room, even if the clock does not advance', async () => {
     const at = Date.now()
-    const { sandbox: other, vendor: client } = await startSandbox({ callbackUrl: receiver.url, now: () => at })
+    const { sandbox: frozenClockSandbox, vendor: client } = await startSandbox({ callbackUrl: receiver.url, now: () => at })
     await client.create('r')
     await client.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
     await client.code('destroy_room', { RoomId: 'r' })
     await client.create('r')
-    await other.idle()
+    await frozenClockSandbox.idle()
     expect(receiver.received.map((callback) => callback.body['EventTime'])).toEqual([at, at + 1, at + 2, at + 3])
-    await other.close()
+    await frozenClockSandbox.close()
   })
 
   it('does not let pending callbacks for one room delay callbacks for another', async () => {
-    const all = Promise.withResolvers<number>()
+    const allReceived = Promise.withResolvers<number>()
     respond = () => {
       if (receiver.received.length === 20) {
-        all.resolve(200)
+        allReceived.resolve(200)
       }
-      return all.promise
+      return allReceived.promise
     }
     await Promise.all(Array.from({ length: 20 }, (_, index) => vendor.create(`room-${index}`)))
     await sandbox.idle()
@@ -234,7 +234,7 @@ describe('the sandbox, when sending callbacks', () => {
       clientIp: '127.0.0.1',
       responseSent: promise,
     })
-    await new Promise((wake) => setTimeout(wake, 100))
+    await new Promise((onTimeout) => setTimeout(onTimeout, 100))
     expect(receiver.received).toHaveLength(0)
     resolve()
     await sender.idle()
@@ -245,17 +245,17 @@ describe('the sandbox, when sending callbacks', () => {
   it.each([
     ['returns an error', () => 503, { httpStatus: 503 }],
     ['does not respond', () => new Promise<number>(() => undefined), {}],
-  ])('moves on to the next callback without retrying if the receiver %s', async (_what, failingResponse, expectedFields) => {
-    const { sandbox: second, vendor: caller } = await startSandbox({ callbackUrl: receiver.url })
+  ])('moves on to the next callback without retrying if the receiver %s', async (_description, failingResponse, expectedFields) => {
+    const { sandbox: shortTimeoutSandbox, vendor: client } = await startSandbox({ callbackUrl: receiver.url })
     respond = failingResponse
-    await caller.create('r')
-    await second.idle()
+    await client.create('r')
+    await shortTimeoutSandbox.idle()
     respond = () => 200
-    await caller.code('destroy_room', { RoomId: 'r' })
-    await second.idle()
+    await client.code('destroy_room', { RoomId: 'r' })
+    await shortTimeoutSandbox.idle()
     expect(receiver.commands()).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom'])
-    expect(second.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...expectedFields }, { status: 'delivered' }])
-    await second.close()
+    expect(shortTimeoutSandbox.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...expectedFields }, { status: 'delivered' }])
+    await shortTimeoutSandbox.close()
   })
 
   it('resends the same body when retries are enabled', async () => {

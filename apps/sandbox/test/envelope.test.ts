@@ -2,25 +2,25 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Sandbox } from '../src/index.js'
 import { startSandbox, createUserSig, type VendorClient } from './support/vendor.js'
 
-const signedAs = (identifier: string) => ({ query: { identifier, usersig: createUserSig({ identifier }) } })
+const signAs = (identifier: string) => ({ query: { identifier, usersig: createUserSig({ identifier }) } })
 
 describe("the sandbox's REST API", () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   beforeAll(async () => void ({ sandbox, vendor } = await startSandbox({ adminAccounts: ['administrator', 'ledger'] })))
   afterAll(() => sandbox.close())
-  const list = { Next: '', Count: 20 }
+  const listRequest = { Next: '', Count: 20 }
 
   it('responds to a correctly signed call with OK and a unique request ID', async () => {
-    const [first, second] = [await vendor.call('get_room_list', list), await vendor.call('get_room_list', list)]
+    const [first, second] = [await vendor.call('get_room_list', listRequest), await vendor.call('get_room_list', listRequest)]
     expect(first).toMatchObject({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '' })
     expect(first.RequestId).not.toBe('')
     expect(second.RequestId).not.toBe(first.RequestId)
   })
 
   it('accepts only the configured admin accounts', async () => {
-    expect(await vendor.code('get_room_list', list, signedAs('ledger'))).toBe(0)
-    expect(await vendor.code('get_room_list', list, signedAs('alice'))).toBe(60010)
+    expect(await vendor.code('get_room_list', listRequest, signAs('ledger'))).toBe(0)
+    expect(await vendor.code('get_room_list', listRequest, signAs('alice'))).toBe(60010)
   })
 
   const hourAgo = Math.floor(Date.now() / 1000) - 3600
@@ -39,7 +39,7 @@ describe("the sandbox's REST API", () => {
     ["another account's signature", { usersig: createUserSig({ identifier: 'ledger' }) }, 70013],
     ['a signature for another application', { usersig: createUserSig({ sdkAppId: 1400000001 }) }, 70014],
     ['parameter names in the wrong case', { SdkAppId: '1400000000', sdkappid: null }, 60012],
-  ])('rejects a call with %s', async (_what, query, code) => {
+  ])('rejects a call with %s', async (_description, query, code) => {
     const response = await vendor.call('get_room_info', { RoomId: 'r' }, { query })
     expect(response).toMatchObject({ ActionStatus: 'FAIL', ErrorCode: code })
     expect(response.ErrorInfo).not.toBe('')
@@ -52,7 +52,7 @@ describe("the sandbox's REST API", () => {
     ['null', 'null'],
     ['truncated JSON', '{"RoomId":'],
     ['larger than 2 MiB', `{"RoomId":"${'x'.repeat(2 ** 21)}"}`],
-  ])('rejects a body that is %s', async (_what, raw) => {
+  ])('rejects a body that is %s', async (_description, raw) => {
     expect(await vendor.code('get_room_info', undefined, { raw })).toBe(60003)
   })
 
@@ -61,7 +61,7 @@ describe("the sandbox's REST API", () => {
     const url = `${sandbox.url}/v4/live_engine_http_srv/get_room_list?sdkappid=1400000000&identifier=administrator&usersig=${usersig}&random=1&contenttype=json`
     const response = await fetch(url, {
       method: 'POST',
-      body: JSON.stringify(list),
+      body: JSON.stringify(listRequest),
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
     })
     expect(await response.json()).toMatchObject({ ErrorCode: 0 })
@@ -71,7 +71,7 @@ describe("the sandbox's REST API", () => {
     ['an unknown command', 'no_such_command', {}],
     ['an unknown service', 'create_room', { service: 'room_engine_http_srv' }],
     ['a GET request', 'create_room', { method: 'GET' }],
-  ])('rejects %s with error code 60009', async (_what, command, options) => {
+  ])('rejects %s with error code 60009', async (_description, command, options) => {
     expect(await vendor.code(command, {}, options)).toBe(60009)
   })
 
@@ -82,20 +82,20 @@ describe("the sandbox's REST API", () => {
 
 describe("the sandbox's rate limiter", () => {
   it('limits get_room_list to 10 calls per second and every other API to 200 calls per second', async () => {
-    let at = 1_700_000_000_000
-    const { sandbox, vendor } = await startSandbox({ now: () => at })
-    const query = { usersig: createUserSig({ issuedAt: at / 1000 }) }
-    const burst = async (command: string, body: unknown, count: number) => {
+    let nowMs = 1_700_000_000_000
+    const { sandbox, vendor } = await startSandbox({ now: () => nowMs })
+    const query = { usersig: createUserSig({ issuedAt: nowMs / 1000 }) }
+    const countThrottledCalls = async (command: string, body: unknown, count: number) => {
       const codes = await Promise.all(Array.from({ length: count }, () => vendor.code(command, body, { query })))
       return codes.filter((code) => code === 60007).length
     }
 
-    expect(await burst('get_room_list', { Next: '', Count: 20 }, 12)).toBe(2)
-    expect(await burst('get_room_info', { RoomId: 'r' }, 203)).toBe(3)
-    at += 999
-    expect(await burst('get_room_list', { Next: '', Count: 20 }, 1)).toBe(1)
-    at += 1
-    expect(await burst('get_room_list', { Next: '', Count: 20 }, 1)).toBe(0)
+    expect(await countThrottledCalls('get_room_list', { Next: '', Count: 20 }, 12)).toBe(2)
+    expect(await countThrottledCalls('get_room_info', { RoomId: 'r' }, 203)).toBe(3)
+    nowMs += 999
+    expect(await countThrottledCalls('get_room_list', { Next: '', Count: 20 }, 1)).toBe(1)
+    nowMs += 1
+    expect(await countThrottledCalls('get_room_list', { Next: '', Count: 20 }, 1)).toBe(0)
     await sandbox.close()
   })
 })

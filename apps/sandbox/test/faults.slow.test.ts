@@ -20,7 +20,7 @@ describe('fault injection', () => {
     }
     await sandbox.idle()
   }
-  const statuses = () =>
+  const getReceivedStatuses = () =>
     receiver.received
       .map((item) => (item.body['RoomInfo'] as { ActivityStatus?: number }).ActivityStatus)
       .filter((item) => item !== undefined)
@@ -38,21 +38,21 @@ describe('fault injection', () => {
   }
 
   it('starts with no faults and replaces all settings on each PUT', async () => {
-    const off = {
+    const noFaults = {
       seed: 1,
       callbacks: { drop: 0, duplicate: 0, delayMs: 0, shuffle: 0, retry: 0 },
       rest: { failWith: null, timeout: 0, acceptThenTimeout: 0, acceptWithoutEffect: 0, http502: 0, commands: null },
     }
-    expect((await vendor.control('GET', 'faults')).body).toEqual(off)
+    expect((await vendor.control('GET', 'faults')).body).toEqual(noFaults)
     await setFaults({ seed: 7, callbacks: { drop: 0.5 }, rest: { failWith: 60007 } })
     await setFaults({ duplicate: 1, failWith: { code: 100001, probability: 0.25 } })
     expect((await vendor.control('GET', 'faults')).body).toEqual({
-      ...off,
-      callbacks: { ...off.callbacks, duplicate: 1 },
-      rest: { ...off.rest, failWith: { code: 100001, probability: 0.25 } },
+      ...noFaults,
+      callbacks: { ...noFaults.callbacks, duplicate: 1 },
+      rest: { ...noFaults.rest, failWith: { code: 100001, probability: 0.25 } },
     })
     await setFaults({})
-    expect((await vendor.control('GET', 'faults')).body).toEqual(off)
+    expect((await vendor.control('GET', 'faults')).body).toEqual(noFaults)
   })
 
   it('accepts booleans as probabilities, and "callback" as an alias for "callbacks"', async () => {
@@ -71,7 +71,7 @@ describe('fault injection', () => {
     ['a fractional seed', { seed: 1.5 }, 'seed'],
     ['a name from Object.prototype', { constructor: 1 }, 'constructor'],
     ['an array as the body', [], 'body'],
-  ])('rejects %s and keeps the previous settings', async (_what, body, name) => {
+  ])('rejects %s and keeps the previous settings', async (_description, body, name) => {
     const response = await vendor.control('PUT', 'faults', body)
     expect(response.status).toBe(400)
     expect(Object.keys(response.body['errors'] as object)).toEqual([name])
@@ -98,18 +98,18 @@ describe('fault injection', () => {
   it('delays callbacks without changing their order', async () => {
     await setFaults({ delayMs: 300 })
     await vendor.create('r')
-    const started = Date.now()
+    const startedAt = Date.now()
     await sendUpdates(3)
-    expect(Date.now() - started).toBeGreaterThanOrEqual(290)
-    expect(statuses()).toEqual([1, 2, 3])
+    expect(Date.now() - startedAt).toBeGreaterThanOrEqual(290)
+    expect(getReceivedStatuses()).toEqual([1, 2, 3])
   })
 
   it('shuffles callbacks without losing any', async () => {
     await vendor.create('r')
     await setFaults({ shuffle: 1 })
     await sendUpdates(5)
-    expect(statuses()).not.toEqual([1, 2, 3, 4, 5])
-    expect(statuses().toSorted()).toEqual([1, 2, 3, 4, 5])
+    expect(getReceivedStatuses()).not.toEqual([1, 2, 3, 4, 5])
+    expect(getReceivedStatuses().toSorted()).toEqual([1, 2, 3, 4, 5])
   })
 
   it('injects the same faults for the same seed, regardless of activity in other rooms', async () => {
@@ -158,17 +158,17 @@ describe('fault injection', () => {
       ['destroy_room', { RoomId: 'r' }, { Response: { Statistic: { TotalViewers: 0, TotalGiftsSent: 0 } } }],
     ]
 
-    it.each(writes)('reports success for %s without changing a room or sending a callback', async (command, body, more) => {
+    it.each(writes)('reports success for %s without changing a room or sending a callback', async (command, body, expectedFields) => {
       await vendor.create('r')
       await sandbox.idle()
       const before = [await vendor.rooms(), receiver.received.length]
       await setFaults({ acceptWithoutEffect: 1 })
-      expect(await vendor.call(command, body)).toMatchObject({ ActionStatus: 'OK', ErrorCode: 0, ...more })
+      expect(await vendor.call(command, body)).toMatchObject({ ActionStatus: 'OK', ErrorCode: 0, ...expectedFields })
       await sandbox.idle()
       expect([await vendor.rooms(), receiver.received.length]).toEqual(before)
       // Without the fault the same command works.
       await setFaults({})
-      expect(await vendor.call(command, body)).toMatchObject({ ActionStatus: 'OK', ErrorCode: 0, ...more })
+      expect(await vendor.call(command, body)).toMatchObject({ ActionStatus: 'OK', ErrorCode: 0, ...expectedFields })
       await sandbox.idle()
       expect(await vendor.rooms()).not.toEqual(before[0])
       expect(receiver.received.length).toBe(Number(before[1]) + 1)
@@ -195,16 +195,16 @@ describe('fault injection', () => {
     })
 
     it('does not change which calls are affected by other faults', async () => {
-      const codes = async (more: object) => {
-        await setFaults({ seed: 5, failWith: { code: 100001, probability: 0.5 }, ...more })
-        const all: number[] = []
+      const collectErrorCodes = async (extraFaults: object) => {
+        await setFaults({ seed: 5, failWith: { code: 100001, probability: 0.5 }, ...extraFaults })
+        const errorCodes: number[] = []
         for (let i = 0; i < 20; i += 1) {
-          all.push(await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus: i } }))
+          errorCodes.push(await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus: i } }))
         }
-        return all
+        return errorCodes
       }
       await vendor.create('r')
-      expect(await codes({ acceptWithoutEffect: 0.5 })).toEqual(await codes({}))
+      expect(await collectErrorCodes({ acceptWithoutEffect: 0.5 })).toEqual(await collectErrorCodes({}))
     })
   })
 
@@ -225,11 +225,11 @@ describe('fault injection', () => {
   })
 
   it('shuts down without waiting for a hanging call', async () => {
-    const { sandbox: other, vendor: caller } = await startSandbox({ hangMs: 60_000 })
-    await caller.control('PUT', 'faults', { timeout: 1 })
-    const call = caller.create('r').catch(() => 'cut')
-    await caller.control('GET', 'faults')
-    await other.close()
+    const { sandbox: hangingSandbox, vendor: client } = await startSandbox({ hangMs: 60_000 })
+    await client.control('PUT', 'faults', { timeout: 1 })
+    const call = client.create('r').catch(() => 'cut')
+    await client.control('GET', 'faults')
+    await hangingSandbox.close()
     expect(await call).toBe('cut')
   })
 })

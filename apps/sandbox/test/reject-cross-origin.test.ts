@@ -10,15 +10,15 @@ beforeEach(async () => {
 })
 afterEach(() => sandbox.close())
 
-/** Sends a request with `node:http`, because `fetch` does not allow setting these headers. */
+/** Sends a request with `node:http`, because `fetch` does not allow setting the Host and Origin headers. */
 const send = async (method: string, path: string, headers: Record<string, string>, body = ''): Promise<number> => {
-  const sent = request(`${sandbox.url}${path}`, { method, headers })
-  sent.end(body)
-  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  const clientRequest = request(`${sandbox.url}${path}`, { method, headers })
+  clientRequest.end(body)
+  const [response] = (await once(clientRequest, 'response')) as [IncomingMessage]
   response.resume()
   return response.statusCode!
 }
-const act = JSON.stringify({ roomId: 'r', account: 'anna', action: 'dissolve' })
+const actionBody = JSON.stringify({ roomId: 'r', account: 'anna', action: 'dissolve' })
 const calls: [string, string, string?][] = [
   ['GET', '/_sandbox/rooms'],
   ['GET', '/_sandbox/callbacks'],
@@ -26,7 +26,7 @@ const calls: [string, string, string?][] = [
   ['PUT', '/_sandbox/faults', '{}'],
   ['PUT', '/_sandbox/timers', '{}'],
   ['DELETE', '/_sandbox/rooms'],
-  ['POST', '/_sandbox/act', act],
+  ['POST', '/_sandbox/act', actionBody],
   ['POST', '/v4/live_engine_http_srv/destroy_room', '{}'],
 ]
 

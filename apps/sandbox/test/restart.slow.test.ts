@@ -78,10 +78,10 @@ describe('the state file', () => {
   })
 
   it('is rejected and left unchanged if it does not contain sandbox state', () => {
-    const other = join(directory, 'other.json')
-    writeFileSync(other, '{"mine":true}')
-    expect(() => createSandbox({ stateFile: other })).toThrow('is not a sandbox state file')
-    expect(readFileSync(other, 'utf8')).toBe('{"mine":true}')
+    const unrelatedFile = join(directory, 'other.json')
+    writeFileSync(unrelatedFile, '{"mine":true}')
+    expect(() => createSandbox({ stateFile: unrelatedFile })).toThrow('is not a sandbox state file')
+    expect(readFileSync(unrelatedFile, 'utf8')).toBe('{"mine":true}')
   })
 })
 

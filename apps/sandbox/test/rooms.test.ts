@@ -59,7 +59,7 @@ describe('the room commands', () => {
       ['a null name', { RoomName: null }, 100002],
       ['a number as owner', { Owner_Account: 5 }, 60015],
       ['null as owner', { Owner_Account: null }, 100002],
-    ])('rejects %s', async (_what, info, code) => {
+    ])('rejects %s', async (_description, info, code) => {
       expect((await vendor.create('refused', info)).ErrorCode).toBe(code)
       expect(await vendor.info('refused')).toBeUndefined()
     })
@@ -101,7 +101,7 @@ describe('the room commands', () => {
       ['a name of 101 bytes', { RoomName: 'x'.repeat(101) }, 100002],
       ['four tags', { Category: [1, 2, 3, 4] }, 100009],
       ['a member limit of 0', { MaxMemberCount: 0 }, 100002],
-    ])('rejects %s and changes nothing', async (_what, info, code) => {
+    ])('rejects %s and changes nothing', async (_description, info, code) => {
       await vendor.create('kept')
       expect(await update('kept', { IsMessageDisabled: true, ...info })).toBe(code)
       expect(await vendor.info('kept')).toMatchObject({ IsMessageDisabled: false })
@@ -147,39 +147,39 @@ describe('the room commands', () => {
   )
 
   it('get_room_list pages through the public rooms, most viewed first', async () => {
-    const { sandbox: other, vendor: lister } = await startSandbox()
-    await Promise.all(Array.from({ length: 23 }, (_, index) => lister.create(`room-${index}`)))
-    await lister.create('hidden', { IsPublicVisible: false })
-    await lister.act('room-7', 'bob', 'enter')
+    const { sandbox: otherSandbox, vendor: client } = await startSandbox()
+    await Promise.all(Array.from({ length: 23 }, (_, index) => client.create(`room-${index}`)))
+    await client.create('hidden', { IsPublicVisible: false })
+    await client.act('room-7', 'bob', 'enter')
 
-    const first = (await lister.call('get_room_list', { Next: '', Count: 50 })).Response
-    const second = (await lister.call('get_room_list', { Next: first?.['Next'], Count: 20 })).Response
+    const first = (await client.call('get_room_list', { Next: '', Count: 50 })).Response
+    const second = (await client.call('get_room_list', { Next: first?.['Next'], Count: 20 })).Response
     const ids = [first, second].flatMap((page) => ((page?.['RoomList'] ?? []) as { RoomId: string }[]).map((room) => room.RoomId))
     expect(ids).toHaveLength(23)
     expect(new Set(ids).size).toBe(23)
     expect(ids[0]).toBe('room-7')
     expect(ids).not.toContain('hidden')
     expect(second?.['Next']).toBe('')
-    expect(await lister.code('get_room_list', {})).toBe(100002)
-    await other.close()
+    expect(await client.code('get_room_list', {})).toBe(100002)
+    await otherSandbox.close()
   })
 
   it('rejects creating the same room ID twice within the minimum interval', async () => {
-    const { sandbox: other, vendor: client } = await startSandbox({ createIntervalMs: 60_000 })
+    const { sandbox: otherSandbox, vendor: client } = await startSandbox({ createIntervalMs: 60_000 })
     await client.create('again')
     await client.code('destroy_room', { RoomId: 'again' })
     expect((await client.create('again')).ErrorCode).toBe(100012)
     expect((await client.create('other')).ErrorCode).toBe(0)
-    await other.close()
+    await otherSandbox.close()
   })
 
   it('rejects accounts that are not listed in importedAccounts', async () => {
-    const { sandbox: other, vendor: strict } = await startSandbox({ importedAccounts: ['alice'] })
-    expect((await strict.create('r', { Owner_Account: 'bob' })).ErrorCode).toBe(70107)
-    expect((await strict.create('r', { Owner_Account: 'alice' })).ErrorCode).toBe(0)
-    expect(await strict.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })).toBe(70107)
-    expect(await strict.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'administrator' })).toBe(0)
-    await other.close()
+    const { sandbox: otherSandbox, vendor: client } = await startSandbox({ importedAccounts: ['alice'] })
+    expect((await client.create('r', { Owner_Account: 'bob' })).ErrorCode).toBe(70107)
+    expect((await client.create('r', { Owner_Account: 'alice' })).ErrorCode).toBe(0)
+    expect(await client.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })).toBe(70107)
+    expect(await client.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'administrator' })).toBe(0)
+    await otherSandbox.close()
   })
 })
 
@@ -191,23 +191,24 @@ describe('the API for room metadata and admins', () => {
     await Promise.all(['m', 'full', 'admins'].map((roomId) => vendor.create(roomId)))
   })
   afterAll(() => sandbox.close())
-  const set = (RoomId: string, entries: Record<string, unknown>) =>
+  const setMetadata = (RoomId: string, entries: Record<string, unknown>) =>
     vendor.code('set_room_metadata', { RoomId, Metadata: Object.entries(entries).map(([Key, Value]) => ({ Key, Value })) })
-  const get = async (Keys: string[]) => (await vendor.call('get_room_metadata', { RoomId: 'm', Keys })).Response?.['Metadata']
+  const getMetadata = async (Keys: string[]) => (await vendor.call('get_room_metadata', { RoomId: 'm', Keys })).Response?.['Metadata']
 
-  const modify = (OpType: string, ...Admin_Account: unknown[]) => vendor.code('modify_admin', { RoomId: 'admins', OpType, Admin_Account })
-  const admins = async () => (await vendor.call('get_admin_list', { RoomId: 'admins' })).Response?.['Admin_Account']
+  const modifyAdmins = (OpType: string, ...Admin_Account: unknown[]) =>
+    vendor.code('modify_admin', { RoomId: 'admins', OpType, Admin_Account })
+  const listAdmins = async () => (await vendor.call('get_admin_list', { RoomId: 'admins' })).Response?.['Admin_Account']
 
   it('sets, replaces, reads, and deletes metadata', async () => {
-    expect(await set('m', { a: '1', b: '2' })).toBe(0)
-    expect(await set('m', { b: '3' })).toBe(0)
-    expect(await get([])).toEqual([
+    expect(await setMetadata('m', { a: '1', b: '2' })).toBe(0)
+    expect(await setMetadata('m', { b: '3' })).toBe(0)
+    expect(await getMetadata([])).toEqual([
       { Key: 'a', Value: '1' },
       { Key: 'b', Value: '3' },
     ])
-    expect(await get(['b', 'z'])).toEqual([{ Key: 'b', Value: '3' }])
+    expect(await getMetadata(['b', 'z'])).toEqual([{ Key: 'b', Value: '3' }])
     expect(await vendor.code('del_room_metadata', { RoomId: 'm', Keys: ['a', 'z'] })).toBe(0)
-    expect(await get([])).toEqual([{ Key: 'b', Value: '3' }])
+    expect(await getMetadata([])).toEqual([{ Key: 'b', Value: '3' }])
     expect(await vendor.code('del_room_metadata', { RoomId: 'm', Keys: ['a'] })).toBe(100503)
   })
 
@@ -218,19 +219,19 @@ describe('the API for room metadata and admins', () => {
     ['a key of 51 bytes', { ['x'.repeat(51)]: 'v' }, 100504],
     ['a value that is a number', { k: 1 }, 100002],
     ['an empty list of entries', {}, 100002],
-  ])('rejects %s', async (_what, entries, code) => {
-    expect(await set('full', entries)).toBe(code)
+  ])('rejects metadata with %s', async (_description, entries, code) => {
+    expect(await setMetadata('full', entries)).toBe(code)
     expect((await vendor.call('get_room_metadata', { RoomId: 'full', Keys: [] })).Response).toEqual({ Metadata: [] })
   })
 
   it('adds and removes admins, up to a limit of five', async () => {
-    expect(await modify('add', 'a', 'b', 'c', 'd', 'e')).toBe(0)
-    expect(await modify('add', 'f')).toBe(100020)
-    expect(await modify('add', 'a')).toBe(0)
-    expect(await modify('delete', 'a', 'zz')).toBe(0)
-    expect(await admins()).toEqual(['b', 'c', 'd', 'e'])
-    expect(await modify('remove', 'b')).toBe(100002)
-    expect(await modify('add')).toBe(100002)
-    expect(await modify('add', 7)).toBe(60015)
+    expect(await modifyAdmins('add', 'a', 'b', 'c', 'd', 'e')).toBe(0)
+    expect(await modifyAdmins('add', 'f')).toBe(100020)
+    expect(await modifyAdmins('add', 'a')).toBe(0)
+    expect(await modifyAdmins('delete', 'a', 'zz')).toBe(0)
+    expect(await listAdmins()).toEqual(['b', 'c', 'd', 'e'])
+    expect(await modifyAdmins('remove', 'b')).toBe(100002)
+    expect(await modifyAdmins('add')).toBe(100002)
+    expect(await modifyAdmins('add', 7)).toBe(60015)
   })
 })

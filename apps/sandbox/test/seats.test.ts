@@ -20,8 +20,8 @@ describe('the seat simulation', () => {
   const callSeatApi = (command: string, body = {}) => vendor.call(command, { RoomId: 'r', ...body }, { service: 'room_engine_http_mic' })
   const describeSeats = (seats: unknown) =>
     (seats as { Index: number; Member_Account?: string }[]).map((seat) => `${seat.Index}:${seat.Member_Account ?? ''}`).join(' ')
-  const currentSeats = async () => describeSeats((await callSeatApi('get_seat_list')).Response?.['SeatList'])
-  const lastReportedSeats = async () => {
+  const getCurrentSeats = async () => describeSeats((await callSeatApi('get_seat_list')).Response?.['SeatList'])
+  const getLastReportedSeats = async () => {
     await sandbox.idle()
     const { body } = receiver.received.findLast((callback) => callback.body['CallbackCommand'] === 'Mic.CallbackAfterSeatInfoChanged')!
     return describeSeats(body['SeatList'])
@@ -29,17 +29,17 @@ describe('the seat simulation', () => {
 
   it('reports only the changed seats by default', async () => {
     await vendor.act('r', 'bob', 'takeSeat')
-    expect(await lastReportedSeats()).toBe('1:bob')
+    expect(await getLastReportedSeats()).toBe('1:bob')
     await vendor.act('r', 'bob', 'takeSeat', { seat: 3 })
-    expect(await lastReportedSeats()).toBe('1: 3:bob')
+    expect(await getLastReportedSeats()).toBe('1: 3:bob')
     await vendor.act('r', 'bob', 'leaveSeat')
-    expect(await lastReportedSeats()).toBe('3:')
+    expect(await getLastReportedSeats()).toBe('3:')
   })
 
   it('reports every seat if seatList is set to all', async () => {
     expect(await vendor.control('PUT', 'seats', { seatList: 'all' })).toEqual({ status: 200, body: { seatList: 'all' } })
     await callSeatApi('pick_user_on_seat', { Member_Account: 'bob', Index: 2 })
-    expect(await lastReportedSeats()).toBe('0:alice 1: 2:bob 3:')
+    expect(await getLastReportedSeats()).toBe('0:alice 1: 2:bob 3:')
     expect((await vendor.control('PUT', 'seats', { seatList: 'some' })).status).toBe(400)
   })
 
@@ -47,9 +47,9 @@ describe('the seat simulation', () => {
     await vendor.act('r', 'bob', 'takeSeat')
     await vendor.act('r', 'alice', 'loseHeartbeat')
     await vendor.act('r', 'bob', 'leave')
-    expect(await currentSeats()).toBe('0:alice 1: 2: 3:')
+    expect(await getCurrentSeats()).toBe('0:alice 1: 2: 3:')
     await callSeatApi('kick_user_off_seat', { Member_Account: 'alice' })
-    expect(await lastReportedSeats()).toBe('0:')
+    expect(await getLastReportedSeats()).toBe('0:')
   })
 
   it.each([
@@ -59,13 +59,13 @@ describe('the seat simulation', () => {
   ])('resolves a move to an occupied seat according to Policy %i', async (Policy, expected) => {
     await vendor.act('r', 'bob', 'takeSeat')
     await callSeatApi('move_user_to_seat', { Member_Account: 'bob', SeatIndex: 0, Policy })
-    expect(await currentSeats()).toBe(expected)
+    expect(await getCurrentSeats()).toBe(expected)
   })
 
   it('rejects assigning an occupied or nonexistent seat, or seating a user who is not in the room', async () => {
-    const pick = async (Member_Account: string, Index: number) =>
+    const assignSeat = async (Member_Account: string, Index: number) =>
       (await callSeatApi('pick_user_on_seat', { Member_Account, Index })).ErrorCode
-    expect([await pick('bob', 0), await pick('bob', 4), await pick('carol', 1)]).toEqual([100002, 100002, 100005])
+    expect([await assignSeat('bob', 0), await assignSeat('bob', 4), await assignSeat('carol', 1)]).toEqual([100002, 100002, 100005])
     expect((await callSeatApi('get_seat_list', { RoomId: 'other' })).ErrorCode).toBe(100004)
   })
 

@@ -30,8 +30,8 @@ it('reads environment variables, treats empty values as unset, and prefers SANDB
 
 it('reports every invalid environment variable without revealing its value', () => {
   const env = { PORT: '99999', SANDBOX_SDK_APP_ID: 'x', SANDBOX_CALLBACK_URL: 'ftp://hidden', SANDBOX_ADMIN_ACCOUNTS: ',' }
-  const read = readSandboxSettings(env)
-  const problems = 'problems' in read ? read.problems.join('\n') : ''
+  const result = readSandboxSettings(env)
+  const problems = 'problems' in result ? result.problems.join('\n') : ''
   for (const name of Object.keys(env)) {
     expect(problems).toContain(name)
   }

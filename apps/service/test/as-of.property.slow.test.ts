@@ -21,7 +21,7 @@ import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
 describe('a point-in-time query on 1,000 random ledgers', () => {
   const seed = Date.now() % 2 ** 31
-  const all = generateRandomLedgers(1000, seed)
+  const samples = generateRandomLedgers(1000, seed)
   let tempDir: string
   let store: EventStore
   let roomIndex: RoomIndex
@@ -42,7 +42,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
         })),
         'noStream',
       )
-    const results = await Promise.all(all.filter(({ events }) => events.length > 0).map(append))
+    const results = await Promise.all(samples.filter(({ events }) => events.length > 0).map(append))
     if (results.some(({ ok }) => !ok)) {
       throw new Error('the ledgers could not be written')
     }
@@ -63,7 +63,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
     const value = await result
     return isRefusal(value) ? value.refused : (value as Exclude<T, Refusal>)
   }
-  const parsed = <T>(result: SerializedJson<T> | Refusal): T | Refusal => (result instanceof SerializedJson ? result.parse() : result)
+  const parseResult = <T>(result: SerializedJson<T> | Refusal): T | Refusal => (result instanceof SerializedJson ? result.parse() : result)
   /** Returns the facts that had been recorded by `knownAt`. */
   const getKnownFacts = ({ events, asOf: { knownAt } }: RandomLedger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
@@ -74,8 +74,8 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
     }
     return referenceHistory(getKnownFacts(sample), sample.asOf.at).length === 0 ? 'room-not-known-at' : undefined
   }
-  const check = async (assertSample: (sample: RandomLedger) => Promise<void>) => {
-    for (const sample of all) {
+  const checkEverySample = async (assertSample: (sample: RandomLedger) => Promise<void>) => {
+    for (const sample of samples) {
       await assertSample(sample).catch((error: unknown) => {
         throw new Error(`seed ${seed}, ${sample.roomId} from ${JSON.stringify(sample.asOf)}:\n${JSON.stringify(sample.events)}`, {
           cause: error,
@@ -85,9 +85,9 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   }
 
   it('returns the same room as the reference model', async () => {
-    const rooms = new GetRoomHandler(ledger, readConsistencyStub)
-    await check(async (sample) => {
-      const result = await unwrap(rooms.execute(new GetRoomQuery(sample.roomId, sample.asOf)))
+    const handler = new GetRoomHandler(ledger, readConsistencyStub)
+    await checkEverySample(async (sample) => {
+      const result = await unwrap(handler.execute(new GetRoomQuery(sample.roomId, sample.asOf)))
       const expected = referenceRoom(getKnownFacts(sample), sample.asOf.at)
       const { cause: destroyCause, ...room } = { cause: undefined, ...expected?.room }
       const expectedResult = expected ? { ...room, destroyCause } : (getExpectedRefusal(sample) ?? 'room-not-known-at')
@@ -97,22 +97,22 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const owners = new GetOwnerTrailHandler(projections, ledger, createPageCache(), readConsistencyStub)
-    await check(async (sample) => {
-      const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parsed))
+    const handler = new GetOwnerTrailHandler(projections, ledger, createPageCache(), readConsistencyStub)
+    await checkEverySample(async (sample) => {
+      const result = await unwrap(handler.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parseResult))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
       expect({ result }).toMatchObject({ result: getExpectedRefusal(sample) ?? { items, gaps, continuous: gaps.length === 0 } })
     })
   })
 
   it('returns the same history as the reference model, in recorded order', async () => {
-    const histories = new GetRoomHistoryHandler(projections, ledger, createPageCache(), readConsistencyStub)
+    const handler = new GetRoomHistoryHandler(projections, ledger, createPageCache(), readConsistencyStub)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null
       do {
         const query = { limit: 4, include: 'operations', ...params, ...(cursor !== null && { cursor }) } as const
-        const page = await histories.execute(new GetRoomHistoryQuery(roomId, query))
+        const page = await handler.execute(new GetRoomHistoryQuery(roomId, query))
         if (isRefusal(page)) {
           return page
         }
@@ -121,13 +121,15 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
       } while (cursor !== null)
       return items as { eventId: string; changes: object[] }[]
     }
-    await check(async (sample) => {
-      const { at: T = '9', knownAt: K = '9' } = sample.asOf
-      const calls = sample.events.filter((event) => !isFact(event) && event.metadata.recordedAt <= K && event.metadata.occurredAt <= T)
+    await checkEverySample(async (sample) => {
+      const { at: maxOccurredAt = '9', knownAt: maxRecordedAt = '9' } = sample.asOf
+      const operationEvents = sample.events.filter(
+        (event) => !isFact(event) && event.metadata.recordedAt <= maxRecordedAt && event.metadata.occurredAt <= maxOccurredAt,
+      )
       const entries = referenceHistory(getKnownFacts(sample), sample.asOf.at)
       const result = await unwrap(readAll(sample.roomId, sample.asOf))
       const shown = Array.isArray(result) ? result.map((entry) => ({ ...entry, changes: toSortedJson(entry.changes) })) : result
-      const expected = [...entries, ...calls.map(({ id, revision }) => ({ eventId: id, revision, changes: [] }))]
+      const expected = [...entries, ...operationEvents.map(({ id, revision }) => ({ eventId: id, revision, changes: [] }))]
         .toSorted((a, b) => a.revision - b.revision)
         .map((entry) => ({ ...entry, changes: toSortedJson(entry.changes) }))
       expect({ shown }).toMatchObject({ shown: getExpectedRefusal(sample) ?? expected })
@@ -135,12 +137,12 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same ownership periods as the reference model, including uncertain ones', async () => {
-    const ownerships = new ListOwnershipsHandler(roomIndex, ledger, readConsistencyStub)
+    const handler = new ListOwnershipsHandler(roomIndex, ledger, readConsistencyStub)
     const readAll = async (account: string, params: PointInTimeFilter) => {
       const items: object[] = []
       let cursor: string | null = null
       do {
-        const page = await ownerships.execute(new ListOwnershipsQuery(account, { limit: 3, ...params, ...(cursor !== null && { cursor }) }))
+        const page = await handler.execute(new ListOwnershipsQuery(account, { limit: 3, ...params, ...(cursor !== null && { cursor }) }))
         if (isRefusal(page)) {
           throw new Error(page.refused)
         }
@@ -149,7 +151,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
       } while (cursor !== null)
       return items as { roomId: string; life: number; eventId: string; certain?: boolean }[]
     }
-    await check(async ({ group, asOf, roomId }) => {
+    await checkEverySample(async ({ group, asOf, roomId }) => {
       const account = `${['anna', 'ben', 'carla'][Number(roomId.slice(-1)) % 3]}-${group}`
       const result = (await readAll(account, asOf)).map(({ roomId: room, life, eventId, certain }) => ({
         room,
@@ -157,14 +159,14 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
         eventId,
         certain,
       }))
-      const expected = all
-        .filter((other) => other.group === group)
-        .flatMap((other) => {
-          const facts = getKnownFacts({ ...other, asOf })
-          const owned =
+      const expected = samples
+        .filter((otherSample) => otherSample.group === group)
+        .flatMap((otherSample) => {
+          const facts = getKnownFacts({ ...otherSample, asOf })
+          const ownerships =
             asOf.at === undefined ? referenceTrail(facts).items.filter(({ to }) => to === account) : referenceOwned(facts, account, asOf.at)
-          return owned.map((item) => ({
-            room: other.roomId,
+          return ownerships.map((item) => ({
+            room: otherSample.roomId,
             life: item.life,
             eventId: item.eventId,
             certain: 'certain' in item ? item.certain : undefined,

@@ -10,25 +10,25 @@ import { collectMessages } from '../../../test/support/test-logger.js'
 const command = 'Live.CallbackBeforeSendGift'
 const body = JSON.stringify({ CallbackCommand: command, RoomId: 'gifts' })
 const request = { callback: { command, body, receivedFrom: '::1' }, original: { query: '', headers: {}, body }, requestId: 'request-1' }
-const decline = { status: 200, headers: {}, body: Buffer.from('{"ErrorCode":102100}') }
+const declineResponse = { status: 200, headers: {}, body: Buffer.from('{"ErrorCode":102100}') }
 
 /** @param wrapAppend replaces each append to the store */
 const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => ReturnType<EventStore['append']>) => {
-  const memory = createMemoryStore()
-  const store: EventStore = { ...memory, append: (...args) => wrapAppend(() => memory.append(...args)) }
+  const memoryStore = createMemoryStore()
+  const store: EventStore = { ...memoryStore, append: (...args) => wrapAppend(() => memoryStore.append(...args)) }
   const now = (): string => new Date().toISOString()
   const errors: string[] = []
   const recorder = new BeforeHookRecorder(store, { sdkAppId: 1, now }, collectMessages(errors))
-  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible: isPlausibleTime })
-  const service = new BeforeHookService(read, { send: async () => decline, close: async () => undefined }, recorder, now)
-  return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
+  const readCallback = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible: isPlausibleTime })
+  const service = new BeforeHookService(readCallback, { send: async () => declineResponse, close: async () => undefined }, recorder, now)
+  return { service, errors, readEvents: () => Array.fromAsync(memoryStore.readAll()) }
 }
 
 describe('the handler for approval callbacks (before-hooks), during a store outage', () => {
   it('responds while the write is still pending, and finishes the write before shutting down', async () => {
     const storeResumed = Promise.withResolvers<void>()
     const { service, readEvents } = setUp((append) => storeResumed.promise.then(append))
-    expect(await service.handle(request)).toEqual({ result: 'kept', response: decline })
+    expect(await service.handle(request)).toEqual({ result: 'kept', response: declineResponse })
     const closed = service.close()
     storeResumed.resolve()
     await closed
@@ -47,7 +47,7 @@ describe('the handler for approval callbacks (before-hooks), during a store outa
       }
       throw new StoreUnavailableError('down')
     })
-    expect((await service.handle(request)).response).toEqual(decline)
+    expect((await service.handle(request)).response).toEqual(declineResponse)
     await expect.poll(() => attempts).toBe(2)
     await service.close()
     expect(await readEvents()).toMatchObject([{ data: { response: { status: 200, body: '{"ErrorCode":102100}' } } }])

@@ -23,15 +23,15 @@ const hour = 3_600_000
 const day = 24 * hour
 /** Scales seconds up to days, so that the data spans two daylight saving changes: Europe on March 29 and Lord Howe on April 5. */
 const stretchOverDays = (fact: RecordedFact): RecordedFact => {
-  const later = (time: string): string => {
+  const scaleTime = (time: string): string => {
     const ms = Date.parse(time) - start
     return Math.abs(ms) > hour / 2 ? time : new Date(start + ms * 40_000).toISOString()
   }
   const { occurredAt, recordedAt } = fact.metadata
-  return { ...fact, metadata: { ...fact.metadata, occurredAt: later(occurredAt), recordedAt: later(recordedAt) } } as RecordedFact
+  return { ...fact, metadata: { ...fact.metadata, occurredAt: scaleTime(occurredAt), recordedAt: scaleTime(recordedAt) } } as RecordedFact
 }
-/** Only the vendor's clock can be wrong by years. */
-const isPossible = ({ metadata: { timeSource, occurredAt } }: RecordedFact): boolean =>
+/** Accepts a distant time only if it came from the vendor, because only the vendor's clock can be wrong by years. */
+const hasPossibleTime = ({ metadata: { timeSource, occurredAt } }: RecordedFact): boolean =>
   timeSource.endsWith('Time') || Math.abs(Date.parse(occurredAt) - start) < day
 
 const zones = [
@@ -83,20 +83,20 @@ describe('the broadcast summary', () => {
       fc.asyncProperty(
         fc.array(fc.tuple(arbitraryLedgers, onAirEvents), { minLength: 1, maxLength: 3 }),
         fc.array(queries, { minLength: 5, maxLength: 5 }),
-        async (all, summaryQueries) => {
+        async (ledgers, summaryQueries) => {
           using db = createReadModelFile(':memory:', roomIndexSchema)
           const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
-          const rooms = all.map(([facts, onAir], n) => ({
+          const rooms = ledgers.map(([facts, onAir], n) => ({
             onAir,
             roomId: `room ${n}`,
-            facts: facts.filter(isPossible).map(stretchOverDays).map(withTotals),
+            facts: facts.filter(hasPossibleTime).map(stretchOverDays).map(withTotals),
           }))
           for (const { roomId, facts, onAir } of rooms) {
-            const half = foldRoom(facts.slice(0, facts.length / 2))
-            writer.write({ roomId, state: half, previous: undefined })
+            const partialState = foldRoom(facts.slice(0, facts.length / 2))
+            writer.write({ roomId, state: partialState, previous: undefined })
             writeOnAirEvents(db, writer, roomId, onAir.slice(0, 7))
             reader.loadBroadcasts()
-            writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: half })
+            writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: partialState })
             writeOnAirEvents(db, writer, roomId, onAir.slice(5))
           }
           const rows = rooms.flatMap(({ roomId, facts, onAir }) =>
@@ -107,8 +107,8 @@ describe('the broadcast summary', () => {
           )
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) =>
             finishCalculation(reader.sumBroadcasts(...query))
-          const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
-          const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, readConsistencyStub)
+          const roomIndex = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
+          const handler = new SummarizeBroadcastsHandler(roomIndex as unknown as RoomIndex, readConsistencyStub)
           for (const { by, zone, period, owner, minSeconds } of summaryQueries) {
             const [from, to] = period ?? [0, Infinity]
             const options = {

@@ -49,13 +49,13 @@ describe("the console's web server", () => {
     expect((await get(url, { 'If-None-Match': String(headers.etag) })).statusCode).toBe(304)
   })
 
-  const browser = { Accept: 'text/html,application/xhtml+xml,*/*;q=0.8' }
+  const browserHeaders = { Accept: 'text/html,application/xhtml+xml,*/*;q=0.8' }
 
   it('serves an HTML 404 page only to browsers, and only outside /v1', async () => {
-    const { statusCode, body, headers } = await get('/romos/live-42', browser)
+    const { statusCode, body, headers } = await get('/romos/live-42', browserHeaders)
     expect([statusCode, body, headers['content-type']]).toEqual([404, page, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toContain("script-src 'self'")
-    for (const response of [await get('/romos/live-42'), await get('/v1/romos', browser)]) {
+    for (const response of [await get('/romos/live-42'), await get('/v1/romos', browserHeaders)]) {
       expect([response.statusCode, response.headers['content-type']]).toEqual([404, expect.stringContaining('application/json')])
     }
   })
@@ -111,9 +111,9 @@ describe("the console's web server", () => {
   })
 
   it('shows build instructions if index.html is missing, but keeps serving the 404 page that it has already cached', async () => {
-    expect((await get('/romos', browser)).body).toBe(page)
+    expect((await get('/romos', browserHeaders)).body).toBe(page)
     rmSync(join(directory, 'index.html'))
-    expect((await get('/romos', browser)).body).toBe(page)
+    expect((await get('/romos', browserHeaders)).body).toBe(page)
     const { statusCode, body } = await get('/rooms')
     expect([statusCode, body]).toEqual([404, expect.stringContaining('npm run build')])
   })

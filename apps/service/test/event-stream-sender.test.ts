@@ -20,19 +20,19 @@ interface TestServer {
 
 /** Starts a server that streams 100 kB chunks for as long as the client reads them, or up to `maxChunks`. */
 const serve = async (options: EventStreamSenderOptions & { maxChunks?: number; isAllowed?: () => boolean }): Promise<TestServer> => {
-  const streams = new EventStreamSender(options)
+  const sender = new EventStreamSender(options)
   let producedChunks = 0
   fastify = Fastify({ forceCloseConnections: true })
   fastify.get('/', async (request, reply) => {
-    const authenticated = request as AuthenticatedRequest
-    authenticated.reauthenticate = async () => {
+    const authenticatedRequest = request as AuthenticatedRequest
+    authenticatedRequest.reauthenticate = async () => {
       if (options.isAllowed?.() === false) {
         throw new Problem({ type: 'unauthorized', detail: '' })
       }
       return { kind: 'apiKey', id: 'a' }
     }
     try {
-      await streams.send(authenticated, reply, async function* (signal) {
+      await sender.send(authenticatedRequest, reply, async function* (signal) {
         for (let n = 0; n < (options.maxChunks ?? Infinity) && !signal.aborted; n += 1) {
           producedChunks += 1
           yield Buffer.from(`id: ${n}\ndata: ${'x'.repeat(100_000)}\n\n`)
@@ -51,8 +51,8 @@ const serve = async (options: EventStreamSenderOptions & { maxChunks?: number; i
   await fastify.listen({ port: 0, host: '127.0.0.1' })
   return {
     url: `http://127.0.0.1:${(fastify.server.address() as AddressInfo).port}/`,
-    open: () => streams.openCount,
-    behind: () => streams.backloggedCount,
+    open: () => sender.openCount,
+    behind: () => sender.backloggedCount,
     producedChunks: () => producedChunks,
   }
 }
@@ -71,18 +71,18 @@ describe('EventStreamSender', () => {
 
   it('keeps a slow client connected and counts it as backlogged', async () => {
     const { url, open, behind } = await serve({ stallTimeoutMs: 5_000 })
-    let received = 0
-    const client = await openSse(url, { onMessage: () => (received += 1) })
+    let messageCount = 0
+    const client = await openSse(url, { onMessage: () => (messageCount += 1) })
     client.stopReading()
     await eventually(behind, (count) => count === 1)
-    for (const end = performance.now() + 6_000; performance.now() < end;) {
+    for (const deadline = performance.now() + 6_000; performance.now() < deadline;) {
       await new Promise((resolve) => setTimeout(resolve, 150))
       client.readOn()
       await new Promise((resolve) => setTimeout(resolve, 50))
       client.stopReading()
     }
     expect(open()).toBe(1)
-    expect(received).toBeGreaterThan(0)
+    expect(messageCount).toBeGreaterThan(0)
     client.cut()
     await eventually(open, (count) => count === 0)
     expect(behind()).toBe(0)
@@ -90,14 +90,14 @@ describe('EventStreamSender', () => {
 
   it('ends the stream when its credential is revoked', async () => {
     let allowed = true
-    let checks = 0
+    let checkCount = 0
     const isAllowed = () => {
-      checks += 1
+      checkCount += 1
       return allowed
     }
     const { url, open } = await serve({ reauthenticateIntervalMs: 20, maxChunks: 1, isAllowed })
     const client = await openSse(url)
-    await eventually(() => checks >= 3)
+    await eventually(() => checkCount >= 3)
     expect(open()).toBe(1)
     allowed = false
     await client.ended

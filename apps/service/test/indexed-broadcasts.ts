@@ -20,8 +20,8 @@ interface IndexedBroadcasts {
 }
 
 export const writeOnAirEvents = (db: DatabaseSync, writer: BroadcastsWriter, roomId: string, events: readonly OnAirEvent[]): void => {
-  const recorded = events.map((event) => ({ ...event, stream: `onAir-${roomId}` }) as unknown as RecordedEvent)
-  createOnAirWriter(db, {} as EventLog, writer).write(recorded)
+  const recordedEvents = events.map((event) => ({ ...event, stream: `onAir-${roomId}` }) as unknown as RecordedEvent)
+  createOnAirWriter(db, {} as EventLog, writer).write(recordedEvents)
 }
 
 /** Runs every step of a summary and returns its result. */

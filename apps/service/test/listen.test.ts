@@ -11,16 +11,16 @@ it.runIf(process.platform === 'linux')('accepts a burst of connections within a 
   const app = { listen: (options: object) => fastify.listen(options), getHttpServer: () => fastify.server }
   const closeExtraSockets = await listen(app as unknown as NestFastifyApplication, 0, '127.0.0.1')
   const { port } = fastify.server.address() as AddressInfo
-  let accepted = 0
-  fastify.server.on('connection', () => (accepted += 1))
+  let acceptedCount = 0
+  fastify.server.on('connection', () => (acceptedCount += 1))
 
-  // This blocks the event loop, so all connections are waiting in the kernel when it resumes.
-  const connectAll = `for (let n = 0; n < 60; n++) require('node:net').connect(${port}, '127.0.0.1', function () { this.destroy() })`
-  execFileSync(process.execPath, ['--eval', connectAll])
+  // `execFileSync` blocks the event loop, so all connections are waiting in the kernel when the loop resumes.
+  const connectScript = `for (let n = 0; n < 60; n++) require('node:net').connect(${port}, '127.0.0.1', function () { this.destroy() })`
+  execFileSync(process.execPath, ['--eval', connectScript])
   for (let iteration = 0; iteration < 15; iteration += 1) {
     await nextIteration()
   }
-  const acceptedInTime = accepted
+  const acceptedInTime = acceptedCount
   await Promise.all([fastify.close(), closeExtraSockets()])
 
   expect(acceptedInTime).toBe(60)

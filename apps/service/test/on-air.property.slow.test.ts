@@ -30,13 +30,15 @@ describe('the time-on-air calculation, given late, duplicate, and lost callbacks
     periodsByRoom = Map.groupBy(index.onAirPeriods, ({ roomId }) => roomId)
   })
 
-  /** Returns the number of seconds that the API counts as time on air although no `allowed` interval covers them. */
-  const countExcessSeconds = (roomId: string, allowed: readonly AccountInterval[]): number => {
+  /** Returns the number of seconds that the API counts as time on air although none of the `allowedIntervals` covers them. */
+  const countExcessSeconds = (roomId: string, allowedIntervals: readonly AccountInterval[]): number => {
     const periods = periodsByRoom.get(roomId) ?? []
     const excesses = simulatedAccounts.map((account) => {
-      const certain = periods.filter((period) => period.account === account).map((period) => getCertainInterval(period, simulationEnd))
-      const exceptions = allowed.filter((interval) => interval.account === account)
-      return countSeconds(certain, exceptions)
+      const certainIntervals = periods
+        .filter((period) => period.account === account)
+        .map((period) => getCertainInterval(period, simulationEnd))
+      const exceptions = allowedIntervals.filter((interval) => interval.account === account)
+      return countSeconds(certainIntervals, exceptions)
     })
     return excesses.reduce((sum, seconds) => sum + seconds)
   }
@@ -83,7 +85,7 @@ describe('the time-on-air calculation, given late, duplicate, and lost callbacks
       return [...new Set([...cases, ...periodKinds, ...findings.filter(([, applies]) => applies).map(([name]) => name)])]
     })
     const types = ['RoomCreated', 'RoomDestroyed', 'SeatsChanged', 'PresenceChanged']
-    const required = [
+    const requiredSituations = [
       ['late', 'duplicate', 'lost'].flatMap((fault) => types.map((type) => `${fault} ${type}`)),
       ['detected', 'undetected'].flatMap((result) => [`${result} loss of a destroy`, `${result} loss of a seat callback`]),
       ['lists of all seats', 'lists of changed seats', 'host', 'co-host', 'move'],
@@ -92,7 +94,9 @@ describe('the time-on-air calculation, given late, duplicate, and lost callbacks
       ['left-seat', 'offline', 'offline within bounds', 'room-ended', 'room-ended within bounds', 'reconciliation within bounds'],
       ['excess after a loss', 'excess during an outage'],
     ].flat()
-    const rare = required.filter((name) => situations.filter((situation) => situation === name).length < rooms.length / 100)
-    expect(rare).toEqual([])
+    const rareSituations = requiredSituations.filter(
+      (name) => situations.filter((situation) => situation === name).length < rooms.length / 100,
+    )
+    expect(rareSituations).toEqual([])
   })
 })

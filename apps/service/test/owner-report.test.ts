@@ -15,14 +15,14 @@ const roomId = 'show'
 const hour = 3_600_000
 const requestedBy = { kind: 'apiKey', id: 'dashboard', onBehalfOf: 'mia' } as const
 const operationId = '6a1f3c52-7b0e-5d54-9f5e-0d2f1b7a9c11'
-const id = (n: number) => ({ id: `1c9d0f4e-32b7-5a86-b1d4-00000000000${n}` })
+const withEventId = (n: number) => ({ id: `1c9d0f4e-32b7-5a86-b1d4-00000000000${n}` })
 
 /** Anna creates the room, and a request transfers it to Ben. Ben transfers it to Carl, which is reported late. Carl destroys it. */
 const completeLife: readonly RoomEvent[] = [
   recorded(
     { type: 'RoomCreated', data: { roomId, owner: 'anna', info: { roomName: 'Morning show' } } },
     { occurredAt: at(0), recordedAt: at(412) },
-    id(0),
+    withEventId(0),
   ),
   recorded(
     {
@@ -30,34 +30,38 @@ const completeLife: readonly RoomEvent[] = [
       data: { operationId, roomId, parameters: { newOwner: 'ben' }, reason: 'anna is on leave', requestedBy },
     },
     { occurredAt: at(hour) },
-    id(1),
+    withEventId(1),
   ),
   recorded(
     { type: 'OwnerChanged', data: { roomId, from: 'anna', to: 'ben' } },
     { occurredAt: at(hour), recordedAt: at(hour + 230), operationId, actor: { kind: 'apiClient', id: 'administrator' } },
-    id(2),
+    withEventId(2),
   ),
   recorded(
     { type: 'OwnerChanged', data: { roomId, from: 'ben', to: 'carl' } },
     { occurredAt: at(2 * hour), recordedAt: at(5 * hour), actor: { kind: 'account', id: 'ben' } },
-    id(3),
+    withEventId(3),
   ),
   recorded(
     { type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByOwner' } },
     { occurredAt: at(6 * hour), recordedAt: at(6 * hour + 90), actor: { kind: 'account', id: 'carl' } },
-    id(4),
+    withEventId(4),
   ),
 ]
 
 /** The first broadcast has an unreported owner change and end. In the second, only a reconciliation check found the last owner. */
 const livesWithGaps: readonly RoomEvent[] = [
-  recorded({ type: 'OwnerChanged', data: { roomId, from: '2026-99-01T25:00Z', to: 'ben</b><!--' } }, { occurredAt: at(0) }, id(0)),
-  recorded({ type: 'OwnerChanged', data: { roomId, from: 'dora', to: 'fay' } }, { occurredAt: at(9_000), timeSource: 'received' }, id(1)),
-  recorded({ type: 'RoomCreated', data: { roomId, owner: 'anna', info: {} } }, { occurredAt: at(2 * hour) }, id(2)),
+  recorded({ type: 'OwnerChanged', data: { roomId, from: '2026-99-01T25:00Z', to: 'ben</b><!--' } }, { occurredAt: at(0) }, withEventId(0)),
+  recorded(
+    { type: 'OwnerChanged', data: { roomId, from: 'dora', to: 'fay' } },
+    { occurredAt: at(9_000), timeSource: 'received' },
+    withEventId(1),
+  ),
+  recorded({ type: 'RoomCreated', data: { roomId, owner: 'anna', info: {} } }, { occurredAt: at(2 * hour) }, withEventId(2)),
   recorded(
     { type: 'RoomObserved', data: { roomId, exists: true, owner: 'eve' } },
     { occurredAt: at(3 * hour), source: 'reconciliation', timeSource: 'observed', occurredAfter: at(2 * hour) },
-    id(3),
+    withEventId(3),
   ),
 ]
 

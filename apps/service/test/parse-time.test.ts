@@ -46,7 +46,7 @@ describe('parseDate', () => {
     ['2026-12-01', 'Pacific/Kiritimati', '2026-11-30T10:00:00.000Z'],
     ['2026-03-29', 'Europe/Berlin', '2026-03-28T23:00:00.000Z'],
     ['2026-03-30', 'Europe/Berlin', '2026-03-29T22:00:00.000Z'],
-    // The clocks skip midnight, repeat midnight, and go back to the previous day at midnight.
+    // On the next three dates, the clocks skip midnight, repeat midnight, and go back to the previous day at midnight, respectively.
     ['2024-03-10', 'America/Havana', '2024-03-10T05:00:00.000Z'],
     ['2024-11-03', 'America/Havana', '2024-11-03T04:00:00.000Z'],
     ['2024-04-07', 'America/Santiago', '2024-04-07T04:00:00.000Z'],

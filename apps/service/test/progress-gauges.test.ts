@@ -7,7 +7,7 @@ import { MetricsController } from '#platform'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { ReadModelMetrics } from '../src/health/read-model.metrics.js'
 
-const state = (name: string, overrides: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
+const createStatus = (name: string, overrides: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
   name,
   status: 'Running',
   stateReason: null,
@@ -47,9 +47,13 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
 
 describe('the collector of read model metrics', () => {
   it('reports gauges for lagging, faulted, and stopped projections, and fetches their status only once', async () => {
-    const states = [state('a', { position: 4n, caughtUp: false }), state('b', { status: 'Faulted' }), state('c', { status: 'Stopped' })]
+    const statuses = [
+      createStatus('a', { position: 4n, caughtUp: false }),
+      createStatus('b', { status: 'Faulted' }),
+      createStatus('c', { status: 'Stopped' }),
+    ]
     const { samples, statusCalls } = await scrape(
-      async () => states,
+      async () => statuses,
       async () => 12n,
     )
     expect(samples).toEqual([
@@ -70,8 +74,8 @@ describe('the collector of read model metrics', () => {
   it.each([
     ['fails', () => Promise.reject(new Error('away'))],
     ['hangs', () => new Promise<never>(() => undefined)],
-  ])('omits its gauges instead of blocking the scrape if the store %s', async (_, unavailable) => {
-    const { samples, ms } = await scrape(unavailable, unavailable)
+  ])('omits its gauges instead of blocking the scrape if the store %s', async (_, failingCall) => {
+    const { samples, ms } = await scrape(failingCall, failingCall)
     expect(samples).toEqual([])
     expect(ms).toBeLessThan(10_000)
   })

@@ -15,9 +15,9 @@ const createStatus = (status: ProjectionStatus['status']): ProjectionStatus => (
   eventsProcessed: 0,
 })
 
-/** Creates projections that stay faulted until they have been restarted this many times. */
-const faultingProjections = (times: number) => {
-  let remainingFaults = times
+/** Creates projections that stay faulted until they have been restarted `faultCount` times. */
+const createFaultingProjections = (faultCount: number) => {
+  let remainingFaults = faultCount
   const enabled: string[] = []
   const projections = {
     areRunning: async () => remainingFaults <= 0,
@@ -35,7 +35,7 @@ describe('ProjectionWatchdog', () => {
   afterEach(() => void vi.useRealTimers())
 
   it('restarts a faulted projection once and logs the reason', async () => {
-    const { projections, enabled } = faultingProjections(1)
+    const { projections, enabled } = createFaultingProjections(1)
     const lines: object[] = []
     const watchdog = new ProjectionWatchdog(projections, createLogger('info', { write: (line) => lines.push(JSON.parse(line)) }))
     watchdog.start()
@@ -46,7 +46,7 @@ describe('ProjectionWatchdog', () => {
   })
 
   it('does not query the lag while all projections are running', async () => {
-    const { projections } = faultingProjections(0)
+    const { projections } = createFaultingProjections(0)
     const status = vi.spyOn(projections, 'status')
     const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))
     watchdog.start()
@@ -56,7 +56,7 @@ describe('ProjectionWatchdog', () => {
   })
 
   it('backs off if a projection keeps faulting', async () => {
-    const { projections, enabled } = faultingProjections(Infinity)
+    const { projections, enabled } = createFaultingProjections(Infinity)
     const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))
     watchdog.start()
     await vi.advanceTimersByTimeAsync(10_000)
@@ -70,7 +70,7 @@ describe('ProjectionWatchdog', () => {
   })
 
   it('retries every second until the server accepts the restart', async () => {
-    const { projections, enabled } = faultingProjections(1)
+    const { projections, enabled } = createFaultingProjections(1)
     let remainingFailures = 8
     const enable = async (name: string) => {
       if ((remainingFailures -= 1) >= 0) {

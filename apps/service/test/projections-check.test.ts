@@ -40,8 +40,8 @@ describe('ProjectionsHealthCheck', () => {
   })
 
   it('passes if the store is unavailable, but rethrows other errors', async () => {
-    const unavailable = createCheck(() => Promise.reject(new StoreUnavailableError('no leader')))
-    expect(await unavailable.check()).toMatchObject({ ok: true, detail: { state: 'unknown' } })
+    const health = createCheck(() => Promise.reject(new StoreUnavailableError('no leader')))
+    expect(await health.check()).toMatchObject({ ok: true, detail: { state: 'unknown' } })
     await expect(createCheck(() => Promise.reject(new Error('refused'))).check()).rejects.toThrow('refused')
   })
 })

@@ -2,17 +2,17 @@ import { expect, it } from 'vitest'
 import { ConcurrentStreamLimiter } from '../src/common/streaming/credential-quota.js'
 
 it('rejects with 429 when a credential reaches its limit, and with 503 when all slots are in use', () => {
-  const quota = new ConcurrentStreamLimiter({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
+  const limiter = new ConcurrentStreamLimiter({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
   const [ann, ben] = (['ann', 'ben'] as const).map((id) => ({ kind: 'apiKey' as const, id }))
-  const release = quota.acquire(ann)
-  quota.acquire({ ...ann!, onBehalfOf: 'eve' })
-  expect(() => quota.acquire(ann)).toThrow(
+  const release = limiter.acquire(ann)
+  limiter.acquire({ ...ann!, onBehalfOf: 'eve' })
+  expect(() => limiter.acquire(ann)).toThrow(
     expect.objectContaining({ status: 429, message: 'Too many open streams for this credential (limit: 2).' }),
   )
-  quota.acquire(ben)
-  expect(() => quota.acquire(ben)).toThrow(expect.objectContaining({ status: 503 }))
+  limiter.acquire(ben)
+  expect(() => limiter.acquire(ben)).toThrow(expect.objectContaining({ status: 503 }))
   release()
-  expect(quota.inFlight).toBe(2)
-  quota.acquire(ann)
-  expect(quota.inFlight).toBe(3)
+  expect(limiter.inFlight).toBe(2)
+  limiter.acquire(ann)
+  expect(limiter.inFlight).toBe(3)
 })

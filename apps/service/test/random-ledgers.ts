@@ -31,7 +31,7 @@ const toOperationEvent = ({ type, parameters }: { type: string; parameters: obje
  * Shifts the recording time of events that occur between 10 s and 200 s, so that they are recorded after they occurred. This makes their
  * timestamps plausible, which lets a second `RoomDestroyed` prove that a `RoomCreated` was lost. Other events are not shifted.
  */
-const recordingOffsetOf = ({ metadata: { occurredAt } }: RecordedFact): number =>
+const getRecordingOffset = ({ metadata: { occurredAt } }: RecordedFact): number =>
   occurredAt > at(10_000) && occurredAt <= at(200_000) ? Date.parse(occurredAt) - Date.parse(at(0)) : 0
 
 /** Generates random room and operation events with clock skew, and query times at or near the event times. */
@@ -39,33 +39,38 @@ const arbitraryLedger = (n: number): fc.Arbitrary<RandomLedger> => {
   const roomId = `room ${String(n).padStart(4, '0')}`
   const group = Math.floor(n / groupSize)
   const calls = fc.array(fc.tuple(call, fc.constantFrom('a', 'b'), moment), { maxLength: 5 })
-  return fc.tuple(arbitraryLedgers, calls, fc.infiniteStream(fc.tuple(moment, operation))).chain(([all, called, drawn]) => {
-    const known = all.map((item): RecordedFact => {
-      const [recorded, operationId] = drawn.next().value
-      const recordedAt = at(recordingOffsetOf(item) + recorded)
-      return { ...item, metadata: { ...item.metadata, recordedAt, ...(operationId !== undefined && { operationId }) } }
+  return fc
+    .tuple(arbitraryLedgers, calls, fc.infiniteStream(fc.tuple(moment, operation)))
+    .chain(([generatedFacts, operationCalls, randomValues]) => {
+      const facts = generatedFacts.map((fact): RecordedFact => {
+        const [recordedMs, operationId] = randomValues.next().value
+        const recordedAt = at(getRecordingOffset(fact) + recordedMs)
+        return { ...fact, metadata: { ...fact.metadata, recordedAt, ...(operationId !== undefined && { operationId }) } }
+      })
+      const timedEvents = operationCalls.map(([operationCall, operationId, ms]) => ({
+        ...toOperationEvent(operationCall, roomId, operationId),
+        ms,
+      }))
+      const operationEvents = timedEvents.map(({ ms, ...event }) => ({
+        ...event,
+        metadata: { ...operationMetadata, occurredAt: at(ms), recordedAt: at(ms) },
+      }))
+      const shuffledEvents = fc.shuffledSubarray([...facts, ...operationEvents], { minLength: facts.length + operationEvents.length })
+      return shuffledEvents.chain((orderedEvents) => {
+        const events = dropImpossibleEvents(orderedEvents as RoomEvent[]).map((event, revision) =>
+          assignIdentifiers(event, roomId, group, n, revision),
+        )
+        const arbitraryTime = (name: 'occurredAt' | 'recordedAt') =>
+          fc.oneof(moment.map(at), ...(events.length > 0 ? [fc.constantFrom(...events.map(({ metadata }) => metadata[name]))] : []))
+        const [occurredTimes, recordedTimes] = [arbitraryTime('occurredAt'), arbitraryTime('recordedAt')]
+        const asOf = fc.oneof(
+          occurredTimes.map((occurredAt) => ({ at: occurredAt })),
+          recordedTimes.map((knownAt) => ({ knownAt })),
+          fc.tuple(occurredTimes, recordedTimes).map(([occurredAt, knownAt]) => ({ at: occurredAt, knownAt })),
+        )
+        return asOf.map((filter) => ({ roomId, group, events, asOf: filter }))
+      })
     })
-    const operationEvents = called.map(([item, operationId, ms]) => ({ ...toOperationEvent(item, roomId, operationId), ms }))
-    const others = operationEvents.map(({ ms, ...event }) => ({
-      ...event,
-      metadata: { ...operationMetadata, occurredAt: at(ms), recordedAt: at(ms) },
-    }))
-    const mixed = fc.shuffledSubarray([...known, ...others], { minLength: known.length + others.length })
-    return mixed.chain((order) => {
-      const events = dropImpossibleEvents(order as RoomEvent[]).map((event, revision) =>
-        assignIdentifiers(event, roomId, group, n, revision),
-      )
-      const time = (name: 'occurredAt' | 'recordedAt') =>
-        fc.oneof(moment.map(at), ...(events.length > 0 ? [fc.constantFrom(...events.map(({ metadata }) => metadata[name]))] : []))
-      const [happened, recorded] = [time('occurredAt'), time('recordedAt')]
-      const asOf = fc.oneof(
-        happened.map((T) => ({ at: T })),
-        recorded.map((K) => ({ knownAt: K })),
-        fc.tuple(happened, recorded).map(([T, K]) => ({ at: T, knownAt: K })),
-      )
-      return asOf.map((from) => ({ roomId, group, events, asOf: from }))
-    })
-  })
 }
 
 const operationMetadata = {
@@ -79,29 +84,29 @@ const operationMetadata = {
 
 /** Drops events that the service never writes: a second request for an operation, and events that precede their operation's request. */
 const dropImpossibleEvents = (events: readonly RoomEvent[]): RoomEvent[] => {
-  const requested = new Set<string>()
+  const requestedIds = new Set<string>()
   return events.filter((event) => {
     const operationId = getOperationId(event)
     if (operationId === undefined) {
       return true
     }
-    const wasRequested = requested.has(operationId)
+    const wasRequested = requestedIds.has(operationId)
     if (isFact(event) || !('parameters' in event.data)) {
       return wasRequested
     }
-    requested.add(operationId)
+    requestedIds.add(operationId)
     return !wasRequested
   })
 }
 
 /** Gives an event a valid UUID that preserves its sort order, and gives its accounts the group's suffix. */
 const assignIdentifiers = (event: RoomEvent, roomId: string, group: number, n: number, revision: number): RoomEvent => {
-  const tie = isFact(event) ? event.id[0]! : 'a'
-  const number = String(n * 100 + revision).padStart(12, '0')
+  const tieBreaker = isFact(event) ? event.id[0]! : 'a'
+  const idSuffix = String(n * 100 + revision).padStart(12, '0')
   const data = JSON.parse(JSON.stringify(event.data), (key, value: unknown) =>
     ['owner', 'from', 'to', 'newOwner'].includes(key) ? `${String(value)}-${group}` : value,
   ) as object
-  return { ...event, data: { ...data, roomId }, id: `${tie}0000000-0000-5000-8000-${number}`, revision } as RoomEvent
+  return { ...event, data: { ...data, roomId }, id: `${tieBreaker}0000000-0000-5000-8000-${idSuffix}`, revision } as RoomEvent
 }
 
 /** Generates ledgers in room ID order. The same seed gives the same ledgers. */

@@ -11,30 +11,30 @@ const batchSize = 512
 describe('the tracer, when the collector is failing', () => {
   let collector: Collector
   let log: string[]
-  let opened: ReturnType<typeof openTracer>
+  let tracing: ReturnType<typeof openTracer>
   beforeEach(async () => {
     collector = await openCollector()
     log = []
-    opened = openTracer(
+    tracing = openTracer(
       collector.url,
       createTestLogger(({ level, msg }) => log.push(`${levels.labels[level]}: ${msg}`)),
     )
   })
   afterEach(() => collector.close())
-  const send = (spans: number): void => {
-    for (let i = 0; i < spans; i += 1) {
-      opened.tracer.startSpan('one').end()
+  const sendSpans = (count: number): void => {
+    for (let i = 0; i < count; i += 1) {
+      tracing.tracer.startSpan('one').end()
     }
   }
 
   it('logs a single warning when several batches fail, and logs once more when the collector recovers', async () => {
     collector.answerWith(400)
-    send(3 * batchSize)
+    sendSpans(3 * batchSize)
     await eventually(() => collector.batches() === 3)
     collector.answerWith(200)
-    send(batchSize)
+    sendSpans(batchSize)
     await eventually(() => collector.batches() === 4)
-    await opened.close()
+    await tracing.close()
     expect(log).toEqual([
       expect.stringMatching(/^warn: Could not send traces to .*\(400\)/),
       expect.stringMatching(/^info: Resumed sending traces to /),
@@ -43,8 +43,8 @@ describe('the tracer, when the collector is failing', () => {
 
   it('does not wait for the export timeout at shutdown if the collector never responds', async () => {
     collector.answerWith('never')
-    send(1)
-    await opened.close()
+    sendSpans(1)
+    await tracing.close()
     expect(collector.batches()).toBe(1)
     expect(log).toEqual([])
   })

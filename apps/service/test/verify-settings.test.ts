@@ -6,7 +6,7 @@ import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
 import { loadAndVerifySettings } from '../src/startup/verify-settings.js'
 
 /** On Linux, even the superuser cannot write to the first file or read the second. */
-const [unwritable, unreadable] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']
+const [unwritableFile, unreadableFile] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']
 
 describe.runIf(process.platform === 'linux')('the file permission check at startup', () => {
   let directory: string
@@ -14,14 +14,14 @@ describe.runIf(process.platform === 'linux')('the file permission check at start
   afterEach(() => rm(directory, { recursive: true }))
 
   it.each([
-    ['DATA_DIR', 'derived/directory.db', unwritable],
-    ['DATA_DIR', 'directory.db', unwritable],
-    ['DATA_DIR', 'sandbox.json', unwritable],
-    ['EVENT_STORE_URL', 'room-ledger.db', unwritable],
-    ['EVENT_STORE_URL', 'room-ledger.db-head', unwritable],
-    ['EVENT_STORE_URL', 'room-ledger.db-lock', unwritable],
-    ['AUDIT_SIGNING_KEY_FILE', 'key.pem', unreadable],
-    ['API_KEYS_FILE', 'keys.json', unreadable],
+    ['DATA_DIR', 'derived/directory.db', unwritableFile],
+    ['DATA_DIR', 'directory.db', unwritableFile],
+    ['DATA_DIR', 'sandbox.json', unwritableFile],
+    ['EVENT_STORE_URL', 'room-ledger.db', unwritableFile],
+    ['EVENT_STORE_URL', 'room-ledger.db-head', unwritableFile],
+    ['EVENT_STORE_URL', 'room-ledger.db-lock', unwritableFile],
+    ['AUDIT_SIGNING_KEY_FILE', 'key.pem', unreadableFile],
+    ['API_KEYS_FILE', 'keys.json', unreadableFile],
   ])('reports an error for the setting %s and suggests a fix if the file %s is inaccessible', async (variable, name, inaccessibleFile) => {
     const { file } = await writeKey(directory)
     if (name === 'keys.json') {

@@ -17,15 +17,15 @@ describe('the API key registry', () => {
     file = join(directory, 'keys.json')
   })
   afterAll(() => rmSync(directory, { recursive: true }))
-  const write = (content: unknown): void => writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content))
+  const writeKeysFile = (content: unknown): void => writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content))
 
   it('finds a key by its secret and rejects unknown secrets', () => {
-    write([reader, writer])
+    writeKeysFile([reader, writer])
     const keys = openApiKeys(file)
     expect(keys.verify('s1')).toEqual({ kind: 'apiKey', id: 'reader', scopes: ['rooms:read'], mayActFor: false })
     expect(keys.verify('s2')).toEqual({ kind: 'apiKey', id: 'writer', scopes: ['rooms:read', 'rooms:command'], mayActFor: true })
-    for (const wrong of ['', 's3', 'S1', reader.sha256]) {
-      expect(keys.verify(wrong)).toBeUndefined()
+    for (const unknownSecret of ['', 's3', 'S1', reader.sha256]) {
+      expect(keys.verify(unknownSecret)).toBeUndefined()
     }
   })
 
@@ -44,7 +44,7 @@ describe('the API key registry', () => {
     ['a duplicate ID', [reader, { ...writer, id: 'reader' }], /entry 2: the id "reader" is already used by another entry/],
     ['a duplicate secret', [reader, { ...writer, sha256: reader.sha256 }], /entry 2: its secret is already used by another entry/],
   ])('rejects a file with %s and reports the location without leaking secrets', (_, content, message) => {
-    write(content)
+    writeKeysFile(content)
     expect(() => openApiKeys(file)).toThrow(ApiKeysFileError)
     expect(() => openApiKeys(file)).toThrow(message)
     expect(() => openApiKeys(file)).toThrow(file)
@@ -59,7 +59,7 @@ describe('the API key registry', () => {
     ['published in the documentation', 'trying-only-never-in-production'],
     ['published in the documentation and hashed with a trailing line break', 'trying-only-never-in-production\n'],
   ])('rejects a secret that is %s, except in sandbox mode', (_, secret) => {
-    write([reader, { ...writer, sha256: hash(secret).toUpperCase() }])
+    writeKeysFile([reader, { ...writer, sha256: hash(secret).toUpperCase() }])
     expect(() => openApiKeys(file)).toThrow(/entry 2: its secret/)
     expect(openApiKeys(file, { isSandbox: true }).verify(secret)?.id).toBe('writer')
   })
@@ -67,7 +67,7 @@ describe('the API key registry', () => {
   it.runIf(process.platform !== 'win32').each([0o666, 0o664, 0o646, 0o620, 0o602])(
     'rejects a file that other users can write to (mode %o), both at startup and on reload',
     (mode) => {
-      write([reader])
+      writeKeysFile([reader])
       chmodSync(file, 0o644)
       const keys = openApiKeys(file)
       chmodSync(file, mode)
@@ -86,13 +86,13 @@ describe('the API key registry', () => {
   })
 
   it('uses the new keys after a reload, and keeps the previous keys if the file is invalid', () => {
-    write([reader])
+    writeKeysFile([reader])
     const keys = openApiKeys(file)
-    write([writer])
+    writeKeysFile([writer])
     expect(keys.verify('s1')?.id).toBe('reader')
     keys.reload()
     expect([keys.verify('s1'), keys.verify('s2')?.id]).toEqual([undefined, 'writer'])
-    write('[')
+    writeKeysFile('[')
     expect(() => keys.reload()).toThrow(ApiKeysFileError)
     expect(keys.verify('s2')?.id).toBe('writer')
   })

@@ -47,10 +47,10 @@ class ForgottenController {
   }
 }
 
-const key = (id: string, fields: object) => ({ id, sha256: createHash('sha256').update(id).digest('hex'), ...fields })
+const createKeyEntry = (id: string, fields: object) => ({ id, sha256: createHash('sha256').update(id).digest('hex'), ...fields })
 
 describe('access control', () => {
-  let running: RunningApp
+  let testApp: RunningApp
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   let directory: string
   const reasons: string[] = []
@@ -58,14 +58,14 @@ describe('access control', () => {
     directory = mkdtempSync(join(tmpdir(), 'room-ledger-auth-'))
     const file = join(directory, 'keys.json')
     const keys = [
-      key('reader', { scopes: ['rooms:read'] }),
-      key('dashboard', { scopes: ['rooms:read'], mayActFor: true }),
-      key('admin', { scopes: ['admin'] }),
-      key('auditor', { scopes: ['admin', 'audit:read'] }),
+      createKeyEntry('reader', { scopes: ['rooms:read'] }),
+      createKeyEntry('dashboard', { scopes: ['rooms:read'], mayActFor: true }),
+      createKeyEntry('admin', { scopes: ['admin'] }),
+      createKeyEntry('auditor', { scopes: ['admin', 'audit:read'] }),
     ]
     writeFileSync(file, JSON.stringify(keys))
     issuer = await startIssuer()
-    running = await startApp({
+    testApp = await startApp({
       controllers: [GuardedController, OpenController, ForgottenController],
       authenticator: createAuthenticator(
         createCredentialResolver(openApiKeys(file), createOidcVerifier(issuer.url, 'room-ledger'), undefined, {
@@ -75,12 +75,12 @@ describe('access control', () => {
     })
   })
   afterAll(async () => {
-    await running.app.close()
+    await testApp.app.close()
     await issuer.close()
     rmSync(directory, { recursive: true })
   })
   const get = (path: string, credential?: string) =>
-    credential === undefined ? running.http.get(path) : running.http.get(path).set('Authorization', `Bearer ${credential}`)
+    credential === undefined ? testApp.http.get(path) : testApp.http.get(path).set('Authorization', `Bearer ${credential}`)
 
   it('identifies the requester from an API key that has the required scope', async () => {
     const response = await get('/guarded', 'reader')
@@ -94,7 +94,7 @@ describe('access control', () => {
   it.each([[undefined], [''], ['reader'], ['Basic cmVhZGVyOng='], ['Bearer'], ['Bearer ']])(
     'returns 401 with a Bearer challenge when the Authorization header is %j',
     async (authorization) => {
-      const request = running.http.get('/guarded')
+      const request = testApp.http.get('/guarded')
       const response = await (authorization === undefined ? request : request.set('Authorization', authorization))
       expect([response.status, response.headers['www-authenticate']]).toEqual([401, 'Bearer'])
       expect(response.body).toMatchObject({ type: '/problems/unauthorized', instance: '/guarded' })
@@ -147,25 +147,25 @@ describe('access control', () => {
 
   it('responds with 503 if the issuer is unavailable, so that the client does not discard its token', async () => {
     const unavailableIssuer = await startIssuer()
-    const other = await startApp({
+    const otherApp = await startApp({
       controllers: [GuardedController],
       authenticator: createAuthenticator(createCredentialResolver(undefined, createOidcVerifier(unavailableIssuer.url, 'room-ledger'))),
     })
     unavailableIssuer.state.away = true
-    const response = await other.http.get('/guarded').set('Authorization', `Bearer ${await unavailableIssuer.token()}`)
+    const response = await otherApp.http.get('/guarded').set('Authorization', `Bearer ${await unavailableIssuer.token()}`)
     expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/issuer-unavailable', '1'])
-    await other.app.close()
+    await otherApp.app.close()
     await unavailableIssuer.close()
   })
 
   const getOnBehalfOf = (name: string, credential = 'dashboard') => get('/guarded', credential).set('On-Behalf-Of', name)
-  /** Node encodes header values as Latin-1, so this makes it send the UTF-8 bytes. */
-  const utf8 = (name: string): string => Buffer.from(name).toString('latin1')
+  /** Node encodes header values as Latin-1, so each UTF-8 byte must be passed as one Latin-1 character. */
+  const toUtf8Bytes = (name: string): string => Buffer.from(name).toString('latin1')
 
   it('accepts a Unicode name in On-Behalf-Of if the API key is allowed to act on behalf of others', async () => {
     expect((await getOnBehalfOf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
-    expect((await getOnBehalfOf(utf8('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
-    expect((await getOnBehalfOf(utf8('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
+    expect((await getOnBehalfOf(toUtf8Bytes('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
+    expect((await getOnBehalfOf(toUtf8Bytes('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
   })
 
   it.each([
@@ -174,8 +174,8 @@ describe('access control', () => {
     ['ann%40example.org', 'ann@example.org'],
     ['100%25', '100%'],
     ['Bob, 100%', 'Bob, 100%'],
-  ])('decodes the percent-encoded On-Behalf-Of value %j as %j', async (sent, name) => {
-    expect((await getOnBehalfOf(sent)).body.onBehalfOf).toBe(name)
+  ])('decodes the percent-encoded On-Behalf-Of value %j as %j', async (headerValue, name) => {
+    expect((await getOnBehalfOf(headerValue)).body.onBehalfOf).toBe(name)
   })
 
   it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])(
@@ -211,11 +211,11 @@ describe('access control', () => {
     ['%20'],
     ['%00'],
     ['%E2%80%A8'],
-    [utf8('é'.repeat(64) + 'x')],
+    [toUtf8Bytes('é'.repeat(64) + 'x')],
     ['é'.repeat(129)],
     [''],
     ['caf\u00e9 \u0092'],
-    [utf8('a\u2028b')],
+    [toUtf8Bytes('a\u2028b')],
     ['a\tb'],
   ])('rejects the invalid On-Behalf-Of name %j with 400', async (name) => {
     const response = await getOnBehalfOf(name)

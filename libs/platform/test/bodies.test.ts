@@ -7,18 +7,18 @@ import { startApp, type RunningApp } from './support/app.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 describe('request body parsing', () => {
-  let running: RunningApp
+  let testApp: RunningApp
   beforeAll(async () => {
-    running = await startApp()
-    await running.app.listen(0, '127.0.0.1')
+    testApp = await startApp()
+    await testApp.app.listen(0, '127.0.0.1')
   })
-  afterAll(() => running.app.close())
+  afterAll(() => testApp.app.close())
 
   const send = (body: string | Buffer, type = 'application/json', path = '/v1/things') =>
-    running.http
+    testApp.http
       .post(path)
       .set('Content-Type', type)
-      .serialize((sent: unknown) => sent as string)
+      .serialize((payload: unknown) => payload as string)
       .send(body)
 
   it.each(['application/json', 'application/json; charset=utf-8', 'Application/JSON', 'application/merge-patch+json'])(
@@ -123,25 +123,28 @@ describe('request body parsing', () => {
   })
 
   it('returns 413 for a body one byte over the size limit, with or without Content-Length', async () => {
-    const fill = (bytes: number): string => `{"name":"a"${' '.repeat(bytes - 12)}}`
-    expect((await send(fill(maxBodyBytes))).status).toBe(201)
-    const withLength = await send(fill(maxBodyBytes + 1))
-    expect([withLength.status, withLength.body.type]).toEqual([413, '/problems/payload-too-large'])
+    const buildBody = (bytes: number): string => `{"name":"a"${' '.repeat(bytes - 12)}}`
+    expect((await send(buildBody(maxBodyBytes))).status).toBe(201)
+    const responseWithLength = await send(buildBody(maxBodyBytes + 1))
+    expect([responseWithLength.status, responseWithLength.body.type]).toEqual([413, '/problems/payload-too-large'])
     // A streamed body has no Content-Length.
-    const chunked = await fetch(`${await running.app.getUrl()}/v1/things`, {
+    const chunkedResponse = await fetch(`${await testApp.app.getUrl()}/v1/things`, {
       method: 'POST',
       headers: { 'Content-Type': 'application/json' },
-      body: new Blob([fill(maxBodyBytes + 1)]).stream(),
+      body: new Blob([buildBody(maxBodyBytes + 1)]).stream(),
       duplex: 'half',
     })
-    expect([chunked.status, await chunked.json()]).toEqual([413, expect.objectContaining({ type: '/problems/payload-too-large' })])
+    expect([chunkedResponse.status, await chunkedResponse.json()]).toEqual([
+      413,
+      expect.objectContaining({ type: '/problems/payload-too-large' }),
+    ])
   })
 
   it('returns 400 for a missing body only if the route requires one', async () => {
-    expect((await running.http.put('/v1/things/a').set('Content-Type', 'application/json')).status).toBe(200)
-    const response = await running.http.patch('/v1/things/a')
+    expect((await testApp.http.put('/v1/things/a').set('Content-Type', 'application/json')).status).toBe(200)
+    const response = await testApp.http.patch('/v1/things/a')
     expect([response.status, response.body.errors]).toEqual([400, { body: ['is required'] }])
-    expect((await running.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
+    expect((await testApp.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
   })
 
   it('accepts arbitrary JSON.stringify output, but rejects duplicate keys', () => {
@@ -175,20 +178,20 @@ describe('request body parsing', () => {
 })
 
 describe('query string parsing', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp()))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp()))
+  afterAll(() => testApp.app.close())
 
   it('passes known parameters through as strings', async () => {
-    expect((await running.http.get('/v1/things?q=12')).body).toEqual({ q: '12' })
+    expect((await testApp.http.get('/v1/things?q=12')).body).toEqual({ q: '12' })
   })
 
   it.each(['', '%20', '+%09'])('treats the blank parameter q=%s as absent', async (blank) => {
-    expect((await running.http.get(`/v1/things?q=${blank}`).expect(200)).body).toEqual({})
+    expect((await testApp.http.get(`/v1/things?q=${blank}`).expect(200)).body).toEqual({})
   })
 
   it.each(['q=1&q=1', 'q=1&%71=2', 'q=1&x=1&q='])('rejects the repeated parameter in %s with 400', async (query) => {
-    const response = await running.http.get(`/v1/things?${query}`)
+    const response = await testApp.http.get(`/v1/things?${query}`)
     expect([response.status, response.body.errors]).toEqual([400, { q: ['appears more than once'] }])
   })
 
@@ -201,7 +204,7 @@ describe('query string parsing', () => {
     ['prototype=1', 'prototype'],
     ['toString=1', 'toString'],
   ])('rejects the query string %s with a 400 error that mentions %s', async (query, name) => {
-    const response = await running.http.get(`/v1/things?${query}`)
+    const response = await testApp.http.get(`/v1/things?${query}`)
     expect([response.status, Object.keys(response.body.errors)]).toEqual([400, [name]])
   })
 })

@@ -51,8 +51,8 @@ describe('the limit on failed authentication attempts', () => {
     for (const client of ['192.0.2.1', '192.0.2.2']) {
       fail(client, 109)
     }
-    for (let other = 1; other < 10_000; other += 1) {
-      fail(`10.0.${other >> 8}.${other & 255}`)
+    for (let index = 1; index < 10_000; index += 1) {
+      fail(`10.0.${index >> 8}.${index & 255}`)
     }
     expect(fail('192.0.2.2').status).toBe(429)
     expect(fail('192.0.2.1')).toBe(unauthorized)
@@ -69,9 +69,9 @@ describe('the limit on failed authentication attempts', () => {
     ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
     ['192.0.2.1', '192.0.2.2', false],
     ['unknown', 'unknown', true],
-  ])('decides whether the IP addresses %s and %s count as the same client (expected: %s)', (one, other, same) => {
+  ])('decides whether the IP addresses %s and %s count as the same client (expected: %s)', (firstIp, secondIp, isSameClient) => {
     const { fail } = setUp()
-    fail(one, 109)
-    expect(fail(other).status).toBe(same ? 429 : 401)
+    fail(firstIp, 109)
+    expect(fail(secondIp).status).toBe(isSameClient ? 429 : 401)
   })
 })

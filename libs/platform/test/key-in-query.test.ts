@@ -37,86 +37,86 @@ class FeedController {
 }
 
 const secret = 'hidden-key-of-the-page'
-const guess = 'hidden-guess'
-const sha256 = createHash('sha256').update(secret).digest('hex')
-const rooms = createHash('sha256').update('rooms').digest('hex')
+const wrongKey = 'hidden-guess'
+const secretHash = createHash('sha256').update(secret).digest('hex')
+const roomsKeyHash = createHash('sha256').update('rooms').digest('hex')
 
-const withApp = (keysInQuery: boolean): (() => RunningApp) => {
-  let app: RunningApp
+const setUpApp = (keysInQuery: boolean): (() => RunningApp) => {
+  let testApp: RunningApp
   let directory: string
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'room-ledger-query-'))
     const file = join(directory, 'keys.json')
     const keys = [
-      { id: 'page', sha256, scopes: ['events:read'] },
-      { id: 'other', sha256: rooms, scopes: ['rooms:read'] },
+      { id: 'page', sha256: secretHash, scopes: ['events:read'] },
+      { id: 'other', sha256: roomsKeyHash, scopes: ['rooms:read'] },
     ]
     writeFileSync(file, JSON.stringify(keys))
     const authenticator = createAuthenticator(createCredentialResolver(openApiKeys(file), undefined, undefined, { keysInQuery }))
-    app = await startApp({ controllers: [FeedController], authenticator })
+    testApp = await startApp({ controllers: [FeedController], authenticator })
   })
   afterAll(async () => {
-    await app.app.close()
+    await testApp.app.close()
     rmSync(directory, { recursive: true })
   })
-  return () => app
+  return () => testApp
 }
 
 describe('an API key in the query string, with EVENTS_KEY_IN_QUERY=allow', () => {
-  const app = withApp(true)
+  const getApp = setUpApp(true)
 
   it('authenticates the request and makes the response uncacheable', async () => {
-    const response = await app().http.get(`/feed/live?access_token=${secret}&after=x`)
+    const response = await getApp().http.get(`/feed/live?access_token=${secret}&after=x`)
     expect([response.status, response.body]).toEqual([200, { kind: 'apiKey', id: 'page', after: 'x' }])
     expect(response.headers['cache-control']).toBe('no-store')
   })
 
   it('does not prevent header authentication', async () => {
-    const response = await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)
+    const response = await getApp().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)
     expect(response.status).toBe(200)
-    expect((await app().http.get('/feed/live')).status).toBe(401)
+    expect((await getApp().http.get('/feed/live')).status).toBe(401)
   })
 
   it.each([`Bearer ${secret}`, 'Basic eDp5', ''])('is rejected with 400 if the Authorization header %j is also sent', async (header) => {
-    const response = await app().http.get(`/feed/live?access_token=${secret}`).set('Authorization', header)
+    const response = await getApp().http.get(`/feed/live?access_token=${secret}`).set('Authorization', header)
     expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['access_token']])
   })
 
   it.each([
-    [guess, 401],
+    [wrongKey, 401],
     ['', 401],
     ['rooms', 403],
     [`${secret}&access_token=${secret}`, 400],
-  ])('is not echoed in the error response (key %j, status %i)', async (sent, status) => {
-    const response = await app().http.get(`/feed/live?access_token=${sent}`)
+  ])('is not echoed in the error response (key %j, status %i)', async (key, status) => {
+    const response = await getApp().http.get(`/feed/live?access_token=${key}`)
     expect([response.status, response.body.instance]).toEqual([status, '/feed/live'])
     expect(JSON.stringify([response.body, response.headers])).not.toMatch(/hidden/)
   })
 
   it('is treated as an unknown parameter on other routes', async () => {
-    expect((await app().http.get(`/feed/pages?access_token=${secret}`)).status).toBe(401)
-    const both = await app().http.get(`/feed/pages?access_token=${secret}`).set('Authorization', `Bearer ${secret}`)
-    expect([both.status, Object.keys(both.body.errors)]).toEqual([400, ['access_token']])
+    expect((await getApp().http.get(`/feed/pages?access_token=${secret}`)).status).toBe(401)
+    const response = await getApp().http.get(`/feed/pages?access_token=${secret}`).set('Authorization', `Bearer ${secret}`)
+    expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['access_token']])
   })
 
   it('does not appear in the log, the metrics, or the OpenAPI document', async () => {
-    await app().http.get(`/feed/live?access_token=${secret}`)
-    const metrics = await app().http.get('/metrics')
+    await getApp().http.get(`/feed/live?access_token=${secret}`)
+    const metrics = await getApp().http.get('/metrics')
     expect(metrics.text).toContain('/feed/live')
-    expect(app().log()).toContain('/feed/live')
-    for (const text of [metrics.text, app().log(), (await app().http.get('/openapi.json')).text]) {
+    expect(getApp().log()).toContain('/feed/live')
+    for (const text of [metrics.text, getApp().log(), (await getApp().http.get('/openapi.json')).text]) {
       expect(text).not.toMatch(/hidden|access_token=/)
     }
   })
 })
 
 describe('an API key in the query string, with default settings', () => {
-  const app = withApp(false)
+  const getApp = setUpApp(false)
 
   it.each([[{}], [{ Authorization: `Bearer ${secret}` }]])(
     'is rejected with a 401 error that mentions EVENTS_KEY_IN_QUERY (headers: %o)',
     async (headers) => {
-      const response = await app().http.get(`/feed/live?access_token=${secret}`).set(headers)
+      const response = await getApp().http.get(`/feed/live?access_token=${secret}`).set(headers)
       expect([response.status, response.headers['www-authenticate'], response.headers['cache-control']]).toEqual([
         401,
         'Bearer',
@@ -124,11 +124,11 @@ describe('an API key in the query string, with default settings', () => {
       ])
       expect(response.body.detail).toContain('EVENTS_KEY_IN_QUERY')
       expect(JSON.stringify(response.body)).not.toContain('hidden')
-      expect(app().log()).not.toContain('hidden')
+      expect(getApp().log()).not.toContain('hidden')
     },
   )
 
   it('does not prevent header authentication', async () => {
-    expect((await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)).status).toBe(200)
+    expect((await getApp().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)).status).toBe(200)
   })
 })

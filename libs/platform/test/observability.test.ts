@@ -44,37 +44,37 @@ class BrokenController {
 }
 
 describe('the log', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp({ controllers: [CallbackLikeController, BrokenController] })))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp({ controllers: [CallbackLikeController, BrokenController] })))
+  afterAll(() => testApp.app.close())
 
   it('redacts secrets in the path, query string, headers, and logged objects', async () => {
-    const response = await running.http
+    const response = await testApp.http
       .get(`/callbacks/live/${secret}?Sign=${secret}&usersig=${secret}`)
       .set('Authorization', `Bearer ${secret}`)
       .set('Cookie', secret)
     expect(response.status).toBe(200)
-    expect(running.log()).toContain('plain words')
-    expect(running.log()).toContain('"path":"/callbacks/live/…"')
-    expect(running.log()).toContain('sdkappid=1 failed')
-    expect(running.log()).not.toContain(secret)
+    expect(testApp.log()).toContain('plain words')
+    expect(testApp.log()).toContain('"path":"/callbacks/live/…"')
+    expect(testApp.log()).toContain('sdkappid=1 failed')
+    expect(testApp.log()).not.toContain(secret)
   })
 
   it("uses the client's request ID if it is valid, and generates one otherwise", async () => {
-    const response = await running.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
+    const response = await testApp.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
     expect(response.headers['x-request-id']).toBe('trace-1:a.b_c')
-    expect(running.log()).toContain('trace-1:a.b_c')
+    expect(testApp.log()).toContain('trace-1:a.b_c')
     for (const invalidId of ['a b', 'x'.repeat(65), '"quoted"', 'a/b']) {
-      const id = (await running.http.get('/v1/things').set('X-Request-Id', invalidId)).headers['x-request-id']
+      const id = (await testApp.http.get('/v1/things').set('X-Request-Id', invalidId)).headers['x-request-id']
       expect(id).toMatch(/^[0-9a-f-]{36}$/)
     }
-    expect((await running.http.get('/nowhere')).headers['x-request-id']).toMatch(/^[0-9a-f-]{36}$/)
+    expect((await testApp.http.get('/nowhere')).headers['x-request-id']).toMatch(/^[0-9a-f-]{36}$/)
   })
 
   it('logs a 500 response at error level and a successful response at debug level', async () => {
-    await running.http.get('/v1/things').expect(200)
-    await running.http.get('/v1/broken').expect(500)
-    const requests = running.logged().filter(({ msg }) => /^request (completed|errored)$/.test(String(msg)))
+    await testApp.http.get('/v1/things').expect(200)
+    await testApp.http.get('/v1/broken').expect(500)
+    const requests = testApp.logged().filter(({ msg }) => /^request (completed|errored)$/.test(String(msg)))
     expect(requests.slice(-2)).toMatchObject([
       { level: 20, msg: 'request completed', res: { statusCode: 200 } },
       { level: 50, msg: 'request errored', res: { statusCode: 500 } },
@@ -82,16 +82,16 @@ describe('the log', () => {
   })
 
   it('never contains request bodies', async () => {
-    await running.http.post('/v1/things').send({ name: 'Wilma' })
-    await running.http.post('/v1/things').send({ name: 'Wilma', nonsense: 'Wilma' })
-    expect(running.log()).not.toContain('Wilma')
+    await testApp.http.post('/v1/things').send({ name: 'Wilma' })
+    await testApp.http.post('/v1/things').send({ name: 'Wilma', nonsense: 'Wilma' })
+    expect(testApp.log()).not.toContain('Wilma')
   })
 })
 
 describe('a log line', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp()))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp()))
+  afterAll(() => testApp.app.close())
 
   it.each([
     ['a line break', '\n'],
@@ -106,20 +106,27 @@ describe('a log line', () => {
     ['DEL', '\u007f'],
     ['NUL', '\0'],
   ])('escapes %s in every field without losing data or breaking the line', (_, char) => {
-    const evil = `a${char}{"level":60,"msg":"evil"}`
-    const before = running.logged().length
-    const logger = running.app.get<Logger>(LOGGER)
-    logger.info(evil)
-    logger.warn({ [evil]: evil, list: [evil], deep: { [evil]: { evil } } }, evil)
-    logger.error({ err: Object.assign(new Error(evil), { name: evil, code: evil, stack: evil }) }, evil)
-    const added = running.logged().slice(before)
-    expect(added).toHaveLength(3)
-    expect(added.map(({ level }) => level)).toEqual([30, 40, 50])
-    expect(added[0]).toMatchObject({ msg: evil })
-    expect(added[1]).toMatchObject({ [evil]: evil, list: [evil], deep: { [evil]: { evil } } })
-    expect(added[2]).toMatchObject({ err: { message: evil, code: evil } })
-    expect(running.log().replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u)
-    expect(running.log().split('\n')).toHaveLength(running.logged().length + 1)
+    const injectedText = `a${char}{"level":60,"msg":"evil"}`
+    const before = testApp.logged().length
+    const logger = testApp.app.get<Logger>(LOGGER)
+    logger.info(injectedText)
+    logger.warn({ [injectedText]: injectedText, list: [injectedText], deep: { [injectedText]: { evil: injectedText } } }, injectedText)
+    logger.error(
+      { err: Object.assign(new Error(injectedText), { name: injectedText, code: injectedText, stack: injectedText }) },
+      injectedText,
+    )
+    const newEntries = testApp.logged().slice(before)
+    expect(newEntries).toHaveLength(3)
+    expect(newEntries.map(({ level }) => level)).toEqual([30, 40, 50])
+    expect(newEntries[0]).toMatchObject({ msg: injectedText })
+    expect(newEntries[1]).toMatchObject({
+      [injectedText]: injectedText,
+      list: [injectedText],
+      deep: { [injectedText]: { evil: injectedText } },
+    })
+    expect(newEntries[2]).toMatchObject({ err: { message: injectedText, code: injectedText } })
+    expect(testApp.log().replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u)
+    expect(testApp.log().split('\n')).toHaveLength(testApp.logged().length + 1)
   })
 })
 
@@ -138,17 +145,17 @@ describe('toRedactedPath', () => {
 })
 
 describe('the metrics endpoint', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp()))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp()))
+  afterAll(() => testApp.app.close())
 
   it('counts requests by route pattern, without using IDs or unknown paths as labels', async () => {
     // Test files share a process, so an earlier file may have counted requests to the same route.
     metricsRegistry.resetMetrics()
-    await running.http.put('/v1/things/some-id')
-    await running.http.put('/v1/things/other-id')
-    await running.http.get('/nowhere/at-all')
-    const { text, headers } = await running.http.get('/metrics')
+    await testApp.http.put('/v1/things/some-id')
+    await testApp.http.put('/v1/things/other-id')
+    await testApp.http.get('/nowhere/at-all')
+    const { text, headers } = await testApp.http.get('/metrics')
     expect(headers['content-type']).toMatch(/^text\/plain; version=/)
     expect(text).toContain('http_requests_total{method="PUT",route="/v1/things/:id",status="200"} 2')
     expect(text).toContain('http_request_duration_seconds_count{method="PUT",route="/v1/things/:id",status="200"} 2')
@@ -160,19 +167,19 @@ describe('the metrics endpoint', () => {
   it('includes registered counters and gauges', async () => {
     registerCounter('test_facts_total', 'Facts', ['kind']).inc({ kind: 'created' }, 3)
     registerGauge('test_lag_events', 'Lag', () => Promise.resolve(7))
-    const { text } = await running.http.get('/metrics')
+    const { text } = await testApp.http.get('/metrics')
     expect(text).toContain('test_facts_total{kind="created"} 3')
     expect(text).toContain('test_lag_events 7')
   })
 
   it('exports one line per label value, and replaces a gauge when its name is registered again', async () => {
-    const read = (value: number) => async () => [
+    const createCollector = (value: number) => async () => [
       { labels: { part: 'one' }, value },
       { labels: { part: 'two' }, value: 0 },
     ]
-    registerLabeledGauge('test_parts', 'Parts', ['part'], read(3))
-    registerLabeledGauge('test_parts', 'Parts', ['part'], read(4))
-    const { text } = await running.http.get('/metrics')
+    registerLabeledGauge('test_parts', 'Parts', ['part'], createCollector(3))
+    registerLabeledGauge('test_parts', 'Parts', ['part'], createCollector(4))
+    const { text } = await testApp.http.get('/metrics')
     expect(text.match(/^test_parts.*$/gm)).toEqual(['test_parts{part="one"} 4', 'test_parts{part="two"} 0'])
   })
 
@@ -182,10 +189,10 @@ describe('the metrics endpoint', () => {
     registerLabeledGauge('test_hanging', 'Hangs', ['part'], () =>
       isUnavailable ? new Promise(() => undefined) : Promise.resolve([{ labels: { part: 'a' }, value: 1 }]),
     )
-    expect((await running.http.get('/metrics')).text).toMatch(/^test_failing 5$[^]*^test_hanging\{part="a"\} 1$/m)
+    expect((await testApp.http.get('/metrics')).text).toMatch(/^test_failing 5$[^]*^test_hanging\{part="a"\} 1$/m)
     isUnavailable = true
     const startedAt = performance.now()
-    const { status, text } = await running.http.get('/metrics')
+    const { status, text } = await testApp.http.get('/metrics')
     expect(status).toBe(200)
     expect(performance.now() - startedAt).toBeLessThan(10_000)
     expect(text).not.toMatch(/^test_(failing|hanging)/m)
@@ -194,28 +201,31 @@ describe('the metrics endpoint', () => {
 })
 
 describe('the readiness endpoint', () => {
-  const healthy: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
-  const ready = async (...checks: HealthCheck[]) => {
+  const healthyCheck: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
+  const checkReadiness = async (...checks: HealthCheck[]) => {
     const { app, http, log } = await startApp({ checks })
-    const [response, alive] = [await http.get('/health/ready'), await http.get('/health/live')]
+    const [response, livenessResponse] = [await http.get('/health/ready'), await http.get('/health/live')]
     await app.close()
-    expect(alive.status).toBe(200)
+    expect(livenessResponse.status).toBe(200)
     return { response, log: log() }
   }
 
   it('reports ready, with details, if all checks pass', async () => {
-    const { response } = await ready(healthy)
+    const { response } = await checkReadiness(healthyCheck)
     expect([response.status, response.body.details]).toEqual([200, { store: { engine: 'sqlite', status: 'up' } }])
   })
 
   it('returns 503 with the name of the failing check, while the liveness endpoint still succeeds', async () => {
-    const { response } = await ready(healthy, { name: 'projections', check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }) })
+    const { response } = await checkReadiness(healthyCheck, {
+      name: 'projections',
+      check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }),
+    })
     expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/not-ready', '1'])
     expect(response.body.errors).toEqual({ projections: ['is down: {"lag":9}'] })
   })
 
   it('responds with 503 if a check throws, and reveals the error only in the log', async () => {
-    const { response, log } = await ready({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
+    const { response, log } = await checkReadiness({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
     expect([response.status, Object.keys(response.body.errors)]).toEqual([503, ['store']])
     expect(response.text).not.toContain('esdb')
     expect(log).toContain('"message":"esdb://[redacted]"')
@@ -223,7 +233,7 @@ describe('the readiness endpoint', () => {
   })
 
   it('stays ready if an informational check fails, and reports the failure', async () => {
-    const { response } = await ready(healthy, {
+    const { response } = await checkReadiness(healthyCheck, {
       name: 'vendor',
       informational: true,
       check: () => Promise.resolve({ ok: false, detail: { status: 'red' } }),
@@ -233,7 +243,7 @@ describe('the readiness endpoint', () => {
 
   it("copies a health check's state field to the top level of the response", async () => {
     const check = () => Promise.resolve({ ok: false, detail: { state: 'held' } })
-    const { response } = await ready(healthy, { name: 'drift', informational: true, check })
+    const { response } = await checkReadiness(healthyCheck, { name: 'drift', informational: true, check })
     expect([response.status, response.body]).toMatchObject([200, { status: 'ok', drift: 'held', details: { drift: { state: 'held' } } }])
   })
 
@@ -245,6 +255,6 @@ describe('the readiness endpoint', () => {
         return Promise.resolve({ ok: this.ok, detail: {} })
       }
     }
-    expect((await ready(new Check())).response.status).toBe(200)
+    expect((await checkReadiness(new Check())).response.status).toBe(200)
   })
 })

@@ -8,12 +8,12 @@ describe('OIDC token verification', () => {
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeEach(async () => void (issuer = await startIssuer()))
   afterEach(() => issuer.close())
-  const oidc = () => createOidcVerifier(issuer.url, 'room-ledger')
-  const soon = () => Math.floor(Date.now() / 1000) + 60
+  const createVerifier = () => createOidcVerifier(issuer.url, 'room-ledger')
+  const getOneMinuteFromNow = () => Math.floor(Date.now() / 1000) + 60
 
   it.each(['RS256', 'ES256', 'EdDSA'] as const)('accepts a token signed with %s and keeps only known scopes', async (alg) => {
     const token = await issuer.token({ scope: 'openid rooms:read audit:read rooms:*' }, alg)
-    expect(await oidc().verify(token)).toEqual({
+    expect(await createVerifier().verify(token)).toEqual({
       kind: 'oidc',
       id: 'ann',
       scopes: ['rooms:read', 'audit:read'],
@@ -32,36 +32,36 @@ describe('OIDC token verification', () => {
     ['roles', { roles: ['events:read'] }, ['events:read']],
     ['malformed scope claims', { scope: 7, scp: { admin: true }, permissions: [['admin'], null, 7], roles: null }, []],
   ])('collects the known scopes from a token with %s', async (_, claims, scopes) => {
-    expect(await oidc().verify(await issuer.token({ scope: undefined, ...claims }))).toMatchObject({ id: 'ann', scopes })
+    expect(await createVerifier().verify(await issuer.token({ scope: undefined, ...claims }))).toMatchObject({ id: 'ann', scopes })
   })
 
   it.each(['JWT', 'jwt', 'at+jwt', 'AT+JWT', 'application/at+jwt'])('accepts a token with the typ header %s', async (typ) => {
-    expect(await oidc().verify(await issuer.token({}, 'ES256', 'ES256', { typ }))).toMatchObject({ id: 'ann' })
+    expect(await createVerifier().verify(await issuer.token({}, 'ES256', 'ES256', { typ }))).toMatchObject({ id: 'ann' })
   })
 
   it.each([['id+jwt'], ['logout+jwt'], ['dpop+jwt'], ['secevent+jwt'], ['at+jwt;v=1'], [''], [null], [7]])(
     'rejects a token with the typ header %j',
     async (typ) => {
       const token = await issuer.token({}, 'ES256', 'ES256', { typ: typ as string })
-      expect(await oidc().verify(token)).toEqual({ refused: expect.stringContaining('typ') })
+      expect(await createVerifier().verify(token)).toEqual({ refused: expect.stringContaining('typ') })
     },
   )
 
   it('tolerates a few seconds of clock skew but still rejects expired tokens', async () => {
     const now = Math.floor(Date.now() / 1000)
-    expect(await oidc().verify(await issuer.token({ nbf: now + 4 }))).toMatchObject({ id: 'ann' })
-    expect(await oidc().verify(await issuer.token({ exp: now - 1 }))).toEqual({ refused: expect.stringContaining('exp') })
+    expect(await createVerifier().verify(await issuer.token({ nbf: now + 4 }))).toMatchObject({ id: 'ann' })
+    expect(await createVerifier().verify(await issuer.token({ exp: now - 1 }))).toEqual({ refused: expect.stringContaining('exp') })
   })
 
   it('accepts a token whose audiences include this service', async () => {
-    expect(await oidc().verify(await issuer.token({ aud: ['other', 'room-ledger'] }))).toMatchObject({ id: 'ann' })
+    expect(await createVerifier().verify(await issuer.token({ aud: ['other', 'room-ledger'] }))).toMatchObject({ id: 'ann' })
   })
 
   it.each<[string, string, () => Promise<string> | string]>([
     ['for another audience', 'aud', () => issuer.token({ aud: 'other' })],
     ['from another issuer', 'iss', () => issuer.token({ iss: 'https://id.example.org' })],
-    ['that has expired', 'exp', () => issuer.token({ exp: soon() - 120 })],
-    ['that is not valid yet', 'nbf', () => issuer.token({ nbf: soon() })],
+    ['that has expired', 'exp', () => issuer.token({ exp: getOneMinuteFromNow() - 120 })],
+    ['that is not valid yet', 'nbf', () => issuer.token({ nbf: getOneMinuteFromNow() })],
     ['without an expiry', 'exp', () => issuer.token({ exp: undefined })],
     ['without a subject', 'sub', () => issuer.token({ sub: undefined })],
     ['with an empty subject', 'sub', () => issuer.token({ sub: '' })],
@@ -77,12 +77,16 @@ describe('OIDC token verification', () => {
     ['signed with an unknown key', 'kid', () => issuer.token({}, 'ES256', 'other')],
     ['with three invalid segments', 'token', () => 'a.b.c'],
     ['that is an arbitrary string', 'token', () => 'secret'],
-    ['without a signature', 'alg', () => new UnsecuredJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: soon() }).encode()],
+    [
+      'without a signature',
+      'alg',
+      () => new UnsecuredJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: getOneMinuteFromNow() }).encode(),
+    ],
     [
       'that uses the public JWK as an HMAC secret',
       'alg',
       () =>
-        new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: soon(), scope: 'admin' })
+        new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: getOneMinuteFromNow(), scope: 'admin' })
           .setProtectedHeader({ alg: 'HS256', kid: 'RS256' })
           .sign(new TextEncoder().encode(JSON.stringify(issuer.publicKey))),
     ],
@@ -90,7 +94,7 @@ describe('OIDC token verification', () => {
       'that uses the public PEM as an HMAC secret',
       'alg',
       () =>
-        new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: soon(), scope: 'admin' })
+        new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: getOneMinuteFromNow(), scope: 'admin' })
           .setProtectedHeader({ alg: 'HS256', kid: 'RS256' })
           .sign(new TextEncoder().encode(issuer.publicKeyPem)),
     ],
@@ -99,7 +103,7 @@ describe('OIDC token verification', () => {
       'signature',
       async () => {
         const { publicKey, privateKey } = await generateKeyPair('ES256', { extractable: true })
-        return new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: soon(), scope: 'admin' })
+        return new SignJWT({ iss: issuer.url, aud: 'room-ledger', sub: 'ann', exp: getOneMinuteFromNow(), scope: 'admin' })
           .setProtectedHeader({ alg: 'ES256', kid: 'ES256', jwk: await exportJWK(publicKey) })
           .sign(privateKey)
       },
@@ -109,25 +113,25 @@ describe('OIDC token verification', () => {
       'signature',
       async () => {
         const [header, , signature] = (await issuer.token()).split('.')
-        const claims = { iss: issuer.url, aud: 'room-ledger', sub: 'eve', exp: soon(), scope: 'admin' }
+        const claims = { iss: issuer.url, aud: 'room-ledger', sub: 'eve', exp: getOneMinuteFromNow(), scope: 'admin' }
         return `${header}.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.${signature}`
       },
     ],
-  ])('rejects a token %s, and gives a reason that mentions %s', async (_, reason, make) => {
-    const verdict = await oidc().verify(await make())
-    expect(verdict).toEqual({ refused: expect.stringContaining(reason) })
+  ])('rejects a token %s, and gives a reason that mentions %s', async (_, reason, createToken) => {
+    const result = await createVerifier().verify(await createToken())
+    expect(result).toEqual({ refused: expect.stringContaining(reason) })
     // These are the characters that `error_description` allows (RFC 6750, section 3).
-    expect(verdict).toEqual({ refused: expect.stringMatching(/^[\x20-\x21\x23-\x5b\x5d-\x7e]+$/) })
+    expect(result).toEqual({ refused: expect.stringMatching(/^[\x20-\x21\x23-\x5b\x5d-\x7e]+$/) })
   })
 
   it('does not contact the issuer for a token from a different issuer', async () => {
-    await oidc().verify(await issuer.token({ iss: 'https://id.example.org' }))
-    await oidc().verify('a.b.c')
+    await createVerifier().verify(await issuer.token({ iss: 'https://id.example.org' }))
+    await createVerifier().verify('a.b.c')
     expect(issuer.state.asked).toBe(0)
   })
 
   it('throws 503 while the issuer is unavailable, and accepts the token once it recovers', async () => {
-    const verifier = oidc()
+    const verifier = createVerifier()
     issuer.state.away = true
     await expect(verifier.verify(await issuer.token())).rejects.toMatchObject({
       name: 'Problem',
@@ -135,12 +139,12 @@ describe('OIDC token verification', () => {
       options: { type: 'issuer-unavailable' },
     })
     issuer.state.away = false
-    const verdict = () => issuer.token().then((token) => verifier.verify(token).catch(() => undefined))
-    expect(await eventually(verdict)).toMatchObject({ id: 'ann' })
+    const tryVerify = () => issuer.token().then((token) => verifier.verify(token).catch(() => undefined))
+    expect(await eventually(tryVerify)).toMatchObject({ id: 'ann' })
   })
 
   it('contacts an unavailable issuer only once for a burst of tokens', async () => {
-    const verifier = oidc()
+    const verifier = createVerifier()
     issuer.state.away = true
     const token = await issuer.token()
     for (let i = 0; i < 50; i += 1) {
@@ -151,11 +155,11 @@ describe('OIDC token verification', () => {
 
   it('rejects the signing keys if the discovery document specifies a different issuer', async () => {
     issuer.state.speaksFor = 'https://id.example.org'
-    await expect(oidc().verify(await issuer.token())).rejects.toMatchObject({ status: 503 })
+    await expect(createVerifier().verify(await issuer.token())).rejects.toMatchObject({ status: 503 })
   })
 
   it('fetches the signing keys only once when verifying many tokens', async () => {
-    const verifier = oidc()
+    const verifier = createVerifier()
     const tokens = await Promise.all([1, 2, 3, 4, 5].map(() => issuer.token()))
     await Promise.all(tokens.map((token) => verifier.verify(token)))
     expect(issuer.state.asked).toBe(2)
@@ -168,47 +172,47 @@ describe('OIDC token verification', () => {
     const advance = (ms: number) => vi.setSystemTime(Date.now() + ms)
 
     it('accepts a new key and rejects the old key 30 seconds after a rotation', async () => {
-      const verifier = oidc()
-      const old = await issuer.token({ exp: soon() + 600 })
-      expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })
+      const verifier = createVerifier()
+      const oldToken = await issuer.token({ exp: getOneMinuteFromNow() + 600 })
+      expect(await verifier.verify(oldToken)).toMatchObject({ id: 'ann' })
       const kid = await issuer.rotate()
       advance(31_000)
       expect(await verifier.verify(await issuer.token({}, 'ES256', kid))).toMatchObject({ id: 'ann' })
-      expect(await verifier.verify(old)).toHaveProperty('refused')
+      expect(await verifier.verify(oldToken)).toHaveProperty('refused')
     })
 
     // A `kid` only has to be unique within one key set, so a later key may reuse it (RFC 7517, section 4.5).
     it('picks up a new key that reuses a key ID after 30 seconds, but does not refetch the keys for every invalid signature', async () => {
-      const verifier = oidc()
-      const old = await issuer.token({ exp: soon() + 600 })
-      expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })
+      const verifier = createVerifier()
+      const oldToken = await issuer.token({ exp: getOneMinuteFromNow() + 600 })
+      expect(await verifier.verify(oldToken)).toMatchObject({ id: 'ann' })
       await issuer.rotate('ES256')
       expect(await verifier.verify(await issuer.token())).toEqual({ refused: expect.stringContaining('signature') })
       advance(31_000)
       expect(await verifier.verify(await issuer.token())).toMatchObject({ id: 'ann' })
       const requestCount = issuer.state.asked
       for (let i = 0; i < 50; i += 1) {
-        expect(await verifier.verify(old)).toHaveProperty('refused')
+        expect(await verifier.verify(oldToken)).toHaveProperty('refused')
       }
       expect(issuer.state.asked).toBe(requestCount)
     })
 
     it('fetches the keys at most once every 30 seconds, even if many tokens have unknown key IDs', async () => {
-      const verifier = oidc()
-      const flood = async () => {
+      const verifier = createVerifier()
+      const verifyUnknownKeyIds = async () => {
         for (let i = 0; i < 50; i += 1) {
           expect(await verifier.verify(await issuer.token({}, 'ES256', `unknown-${i}`))).toHaveProperty('refused')
         }
       }
-      await flood()
+      await verifyUnknownKeyIds()
       expect(issuer.state.asked).toBe(2)
       advance(31_000)
-      await flood()
+      await verifyUnknownKeyIds()
       expect(issuer.state.asked).toBe(3)
     })
 
     it('accepts tokens signed with cached keys while the issuer is unavailable, even after a failed refetch', async () => {
-      const verifier = oidc()
+      const verifier = createVerifier()
       await verifier.verify(await issuer.token())
       advance(31_000)
       issuer.state.away = true

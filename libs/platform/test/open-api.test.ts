@@ -12,24 +12,24 @@ class GuardedController {
 }
 
 describe('the API documentation', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp({ controllers: [GuardedController] })))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp({ controllers: [GuardedController] })))
+  afterAll(() => testApp.app.close())
 
   it('lists the required scopes of each operation', async () => {
-    const { body } = await running.http.get('/openapi.json').expect(200)
+    const { body } = await testApp.http.get('/openapi.json').expect(200)
     expect(body.paths['/v1/rooms'].get.security).toEqual([{ bearer: ['rooms:read'] }])
     expect(body.paths['/v1/things'].post.security).toBeUndefined()
   })
 
   it('serves Swagger UI and all of its assets from this host', async () => {
-    const page = await running.http.get('/docs')
+    const page = await testApp.http.get('/docs')
     expect([page.status, page.headers['content-type']]).toEqual([200, expect.stringMatching(/^text\/html/)])
-    const loaded = [...page.text.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, url]) => url!)
-    expect(loaded.length).toBeGreaterThan(2)
-    for (const url of loaded) {
+    const assetUrls = [...page.text.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, url]) => url!)
+    expect(assetUrls.length).toBeGreaterThan(2)
+    for (const url of assetUrls) {
       expect(url).not.toMatch(/^(https?:)?\/\//)
-      expect([url, (await running.http.get(new URL(url, 'http://localhost/docs').pathname)).status]).toEqual([url, 200])
+      expect([url, (await testApp.http.get(new URL(url, 'http://localhost/docs').pathname)).status]).toEqual([url, 200])
     }
   })
 })

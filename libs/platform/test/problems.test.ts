@@ -45,17 +45,17 @@ class FailController {
 }
 
 describe('error handling with problem details', () => {
-  let running: RunningApp
+  let testApp: RunningApp
   let port: number
   beforeAll(async () => {
-    running = await startApp({ controllers: [FailController] })
-    await running.app.listen(0, '127.0.0.1')
-    port = (running.app.getHttpServer().address() as AddressInfo).port
+    testApp = await startApp({ controllers: [FailController] })
+    await testApp.app.listen(0, '127.0.0.1')
+    port = (testApp.app.getHttpServer().address() as AddressInfo).port
   })
-  afterAll(() => running.app.close())
+  afterAll(() => testApp.app.close())
 
   it('serializes a thrown Problem to the expected response body and headers', async () => {
-    const response = await running.http.get('/fail/problem?Sign=the-sign')
+    const response = await testApp.http.get('/fail/problem?Sign=the-sign')
     expect(response.status).toBe(409)
     expect(response.headers).toMatchObject({ 'retry-after': '3', location: '/v1/operations/op' })
     expect(response.headers['content-type']).toMatch(/^application\/problem\+json/)
@@ -82,7 +82,7 @@ describe('error handling with problem details', () => {
     ['/v1/%zz', 400, 'invalid-request'],
     [`/v1/things/${'x'.repeat(600)}`, 400, 'invalid-request'],
   ])('responds to %s with %i %s, without leaking the query string, secrets, or a stack trace', async (path, status, slug) => {
-    const response = path.startsWith('/v1/things/') ? await running.http.put(path) : await running.http.get(path)
+    const response = path.startsWith('/v1/things/') ? await testApp.http.put(path) : await testApp.http.get(path)
     expect(response.headers['content-type']).toMatch(/^application\/problem\+json/)
     expect(response.body).toMatchObject({
       type: `/problems/${slug}`,
@@ -95,17 +95,17 @@ describe('error handling with problem details', () => {
   })
 
   it('responds to an unsupported method with 405 and lists the allowed methods', async () => {
-    const { body, headers } = await running.http.delete('/v1/things')
+    const { body, headers } = await testApp.http.delete('/v1/things')
     expect(body).toMatchObject({ type: '/problems/method-not-allowed', status: 405, instance: '/v1/things' })
     expect(headers['allow']).toBe('GET, HEAD, POST')
   })
 
   it('adds a Retry-After header to a 503 response that lacks one', async () => {
-    expect((await running.http.get('/fail/store')).headers['retry-after']).toBe('1')
+    expect((await testApp.http.get('/fail/store')).headers['retry-after']).toBe('1')
   })
 
   it('responds to a store outage by telling the client that the outcome is unknown and how to retry', async () => {
-    const { body } = await running.http.get('/fail/store')
+    const { body } = await testApp.http.get('/fail/store')
     for (const text of [body.detail, problemTypes['store-unavailable'].meaning]) {
       expect(text).not.toMatch(/nothing was/i)
       expect(text).toMatch(/may or may not have taken effect.*Idempotency-Key/)
@@ -113,24 +113,24 @@ describe('error handling with problem details', () => {
   })
 
   it('logs an unexpected error with the request ID and without secrets', async () => {
-    const response = await running.http.get('/fail/words')
+    const response = await testApp.http.get('/fail/words')
     const id = response.headers['x-request-id']
-    const line = running.logged().find((entry) => entry['requestId'] === id)
+    const line = testApp.logged().find((entry) => entry['requestId'] === id)
     expect(line).toMatchObject({ level: 50, msg: 'Unexpected error', req: { id, path: '/fail/words' } })
     expect(JSON.stringify(line)).toContain('the words of a defect, usersig=[redacted]')
-    expect(running.log()).not.toContain('eJwtzEEL')
+    expect(testApp.log()).not.toContain('eJwtzEEL')
   })
 
   it('destroys the connection if an error occurs after the response has begun', async () => {
-    await expect(running.http.get('/fail/late')).rejects.toThrow(/aborted|hang up|reset/i)
+    await expect(testApp.http.get('/fail/late')).rejects.toThrow(/aborted|hang up|reset/i)
     // The error is logged, and no second error follows from an attempt to respond.
     expect(
-      running
+      testApp
         .log()
         .match(/"msg":"Unexpected error"[^\n]*/g)
         ?.at(-1),
     ).toBeDefined()
-    expect(running.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
+    expect(testApp.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
   })
 
   it('returns problem details for a malformed HTTP request', async () => {
@@ -157,15 +157,15 @@ describe('error handling with problem details', () => {
 })
 
 describe('the catalog of problem types', () => {
-  let running: RunningApp
-  beforeAll(async () => void (running = await startApp()))
-  afterAll(() => running.app.close())
+  let testApp: RunningApp
+  beforeAll(async () => void (testApp = await startApp()))
+  afterAll(() => testApp.app.close())
 
   it('serves a description of each type at its URL, as JSON and as HTML', async () => {
     for (const [slug, { status, title, meaning }] of Object.entries(problemTypes)) {
       const type = `/problems/${slug}`
-      expect((await running.http.get(type)).body).toEqual({ type, status, title, meaning })
-      const page = await running.http.get(type).set('Accept', 'text/html,application/xhtml+xml')
+      expect((await testApp.http.get(type)).body).toEqual({ type, status, title, meaning })
+      const page = await testApp.http.get(type).set('Accept', 'text/html,application/xhtml+xml')
       expect(page.headers['content-type']).toMatch(/^text\/html/)
       expect(page.text).toContain(`<h1>${title}</h1>`)
     }
@@ -173,12 +173,12 @@ describe('the catalog of problem types', () => {
 
   it('responds with 404 for an unknown type, including prototype keys', async () => {
     for (const slug of ['none', 'constructor', '__proto__']) {
-      expect((await running.http.get(`/problems/${slug}`)).status).toBe(404)
+      expect((await testApp.http.get(`/problems/${slug}`)).status).toBe(404)
     }
   })
 
   it('lists all types', async () => {
-    expect((await running.http.get('/problems')).body.items).toHaveLength(Object.keys(problemTypes).length)
+    expect((await testApp.http.get('/problems')).body.items).toHaveLength(Object.keys(problemTypes).length)
   })
 
   it('uses the documented status for each type', () => {

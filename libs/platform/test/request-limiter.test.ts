@@ -3,10 +3,11 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFairScheduler, createRequestLimiter, type AuthenticatedRequest, type Problem } from '../src/index.js'
 
-const from = (ip: string, id?: string) => ({ ip, ...(id && { identified: { kind: 'apiKey', id } }) }) as unknown as AuthenticatedRequest
-const getRejection = (work: () => unknown): unknown => {
+const createRequest = (ip: string, id?: string) =>
+  ({ ip, ...(id && { identified: { kind: 'apiKey', id } }) }) as unknown as AuthenticatedRequest
+const getRejection = (action: () => unknown): unknown => {
   try {
-    work()
+    action()
     return undefined
   } catch (error) {
     const { status, options } = error as Problem
@@ -19,41 +20,41 @@ describe('the request limiter', () => {
     const admit = createRequestLimiter({ perClient: 2 })
     const responses = [new EventEmitter(), new EventEmitter()]
     for (const response of responses) {
-      void admit(from('192.0.2.1', 'one'), { raw: response })
+      void admit(createRequest('192.0.2.1', 'one'), { raw: response })
     }
-    const again = () => getRejection(() => admit(from('192.0.2.9', 'one'), { raw: new EventEmitter() }))
-    expect(again()).toEqual([429, 'too-many-requests'])
-    expect(getRejection(() => admit(from('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
-    expect(getRejection(() => admit(from('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
+    const sendAnotherRequest = () => getRejection(() => admit(createRequest('192.0.2.9', 'one'), { raw: new EventEmitter() }))
+    expect(sendAnotherRequest()).toEqual([429, 'too-many-requests'])
+    expect(getRejection(() => admit(createRequest('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => admit(createRequest('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
     responses[0]!.emit('close')
-    expect(again()).toBeUndefined()
-    expect(again()).toEqual([429, 'too-many-requests'])
+    expect(sendAnotherRequest()).toBeUndefined()
+    expect(sendAnotherRequest()).toEqual([429, 'too-many-requests'])
   })
 
   it('returns 503 to anonymous clients once they reach their combined limit, but still accepts authenticated clients', () => {
     const admit = createRequestLimiter({ perClient: 1, all: 2 })
     for (const ip of ['192.0.2.1', '2001:db8::1']) {
-      void admit(from(ip), { raw: new EventEmitter() })
+      void admit(createRequest(ip), { raw: new EventEmitter() })
     }
-    expect(getRejection(() => admit(from('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
-    expect(getRejection(() => admit(from('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
-    expect(getRejection(() => admit(from('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => admit(createRequest('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
+    expect(getRejection(() => admit(createRequest('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
+    expect(getRejection(() => admit(createRequest('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
   })
 })
 
 describe('the fair scheduler', () => {
   it('alternates between clients, so that a burst from one client does not delay the others', async () => {
     const waitForTurn = createFairScheduler(0)
-    const started: string[] = []
+    const startOrder: string[] = []
     const send = async (client: string): Promise<void> => {
       await waitForTurn(client)
-      started.push(client)
+      startOrder.push(client)
     }
-    const all = [...Array.from({ length: 5 }, () => send('greedy')), send('a'), send('b'), send('a')]
+    const requests = [...Array.from({ length: 5 }, () => send('greedy')), send('a'), send('b'), send('a')]
     await nextRound()
-    expect(started.length).toBeLessThan(all.length)
-    await Promise.all(all)
-    expect(started).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
+    expect(startOrder.length).toBeLessThan(requests.length)
+    await Promise.all(requests)
+    expect(startOrder).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
   })
 
   it('grows the batch size when requests are fast and shrinks it when they are slow', async () => {
@@ -61,19 +62,19 @@ describe('the fair scheduler', () => {
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
     onTestFinished(() => clock.mockRestore())
     const waitForTurn = createFairScheduler(2)
-    let started = 0
-    const all = Array.from({ length: 98 }, async (_, index) => {
+    let startedCount = 0
+    const requests = Array.from({ length: 98 }, async (_, index) => {
       await waitForTurn('a')
-      started += 1
+      startedCount += 1
       now += index < 90 ? 0.01 : 50
     })
-    const rounds: number[] = []
-    while (rounds.length < 10) {
+    const batchSizes: number[] = []
+    while (batchSizes.length < 10) {
       await nextRound()
-      rounds.push(started)
-      started = 0
+      batchSizes.push(startedCount)
+      startedCount = 0
     }
-    await Promise.all(all)
-    expect(rounds).toEqual([1, 2, 4, 8, 16, 32, 32, 1, 1, 1])
+    await Promise.all(requests)
+    expect(batchSizes).toEqual([1, 2, 4, 8, 16, 32, 32, 1, 1, 1])
   })
 })

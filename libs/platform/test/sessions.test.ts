@@ -7,8 +7,8 @@ const oidc = { issuer: 'https://issuer.example', audience: 'ledger' }
 const ada = { kind: 'oidc', id: 'ada', scopes: ['rooms:read'], mayActFor: false } as const
 
 /** Creates an app that signs everyone in as Ada. */
-const createApp = (secret = randomBytes(32), trusted = oidc) => {
-  const sessions = createSessionManager({ secret, apiKeys: undefined, oidc: trusted, publicUrl: undefined })
+const createApp = (secret = randomBytes(32), oidcSettings = oidc) => {
+  const sessions = createSessionManager({ secret, apiKeys: undefined, oidc: oidcSettings, publicUrl: undefined })
   const app = Fastify()
   app.post('/', async (request, reply) => sessions.begin(request, reply, ada))
   app.get('/', async (request) => sessions.authenticate(request) ?? 'nobody')
@@ -20,9 +20,9 @@ const getCookie = ({ headers }: { readonly headers: Record<string, unknown> }): 
 describe('the browser session handler', () => {
   it('accepts a cookie only on instances with the same secret and OIDC settings', async () => {
     const secret = randomBytes(32)
-    const signIn = await createApp(secret).inject({ method: 'POST', url: '/' })
-    expect(signIn.headers['set-cookie']).toMatch(/HttpOnly/)
-    const cookie = getCookie(signIn)
+    const signInResponse = await createApp(secret).inject({ method: 'POST', url: '/' })
+    expect(signInResponse.headers['set-cookie']).toMatch(/HttpOnly/)
+    const cookie = getCookie(signInResponse)
     expect((await createApp(secret).inject({ url: '/', headers: { cookie } })).json()).toMatchObject({ id: 'ada', scopes: ['rooms:read'] })
     expect((await createApp().inject({ url: '/', headers: { cookie } })).statusCode).not.toBe(200)
     expect((await createApp(secret, { ...oidc, audience: 'other' }).inject({ url: '/', headers: { cookie } })).statusCode).not.toBe(200)
@@ -31,12 +31,12 @@ describe('the browser session handler', () => {
 
   it('clears the cookie and revokes copies of it on sign-out, without affecting other sessions', async () => {
     const app = createApp()
-    const [cookie, other] = [
+    const [cookie, otherCookie] = [
       getCookie(await app.inject({ method: 'POST', url: '/' })),
       getCookie(await app.inject({ method: 'POST', url: '/' })),
     ]
     expect(getCookie(await app.inject({ method: 'DELETE', url: '/', headers: { cookie } }))).toMatch(/=$/)
     expect((await app.inject({ url: '/', headers: { cookie } })).statusCode).not.toBe(200)
-    expect((await app.inject({ url: '/', headers: { cookie: other } })).json()).toMatchObject({ id: 'ada' })
+    expect((await app.inject({ url: '/', headers: { cookie: otherCookie } })).json()).toMatchObject({ id: 'ada' })
   })
 })

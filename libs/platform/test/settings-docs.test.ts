@@ -1,30 +1,30 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { beforeAll, describe, expect, it } from 'vitest'
 
-const sources = 'libs/platform/src/settings'
+const sourceDirectory = 'libs/platform/src/settings'
 
 describe('docs/reference/settings.md', () => {
   let code: string
   let rows: readonly string[]
   beforeAll(async () => {
-    const files = await readdir(sources)
-    code = (await Promise.all(files.map((file) => readFile(`${sources}/${file}`, 'utf8')))).join('\n')
+    const files = await readdir(sourceDirectory)
+    code = (await Promise.all(files.map((file) => readFile(`${sourceDirectory}/${file}`, 'utf8')))).join('\n')
     rows = (await readFile('docs/reference/settings.md', 'utf8')).split('\n').filter((line) => line.startsWith('| `'))
   })
   const findRow = (variable: string): string =>
     rows.find((row) => row.split('|')[1]!.includes(`\`${variable}\``)) ?? `no row for ${variable}`
 
   it('documents exactly the variables that the service reads', () => {
-    const read = new Set([...code.matchAll(/'(PORT|HOST|SANDBOX|[A-Z]+_[A-Z_]+)'/g)].map(([, name]) => name!))
-    expect(read.size).toBeGreaterThan(25)
-    const described = rows.flatMap((row) => [...row.split('|')[1]!.matchAll(/`([A-Z_]+)`/g)].map(([, name]) => name!))
-    expect(described.toSorted()).toEqual([...read].toSorted())
+    const variablesInCode = new Set([...code.matchAll(/'(PORT|HOST|SANDBOX|[A-Z]+_[A-Z_]+)'/g)].map(([, name]) => name!))
+    expect(variablesInCode.size).toBeGreaterThan(25)
+    const documentedVariables = rows.flatMap((row) => [...row.split('|')[1]!.matchAll(/`([A-Z_]+)`/g)].map(([, name]) => name!))
+    expect(documentedVariables.toSorted()).toEqual([...variablesInCode].toSorted())
   })
 
   it('gives the default and the limits of each numeric setting', () => {
-    const numbers = [...code.matchAll(/(?:integer|decimal)\('([A-Z_]+)', ([\d_]+), ([\d_]+), ([\d_]+)\)/g)]
-    expect(numbers.length).toBeGreaterThan(5)
-    for (const [, name, defaultValue, min, max] of numbers.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
+    const numericSettings = [...code.matchAll(/(?:integer|decimal)\('([A-Z_]+)', ([\d_]+), ([\d_]+), ([\d_]+)\)/g)]
+    expect(numericSettings.length).toBeGreaterThan(5)
+    for (const [, name, defaultValue, min, max] of numericSettings.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
       expect(findRow(name!)).toContain(defaultValue)
       expect(findRow(name!)).toContain(`${min}–${max}`)
     }

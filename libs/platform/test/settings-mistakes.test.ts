@@ -12,7 +12,7 @@ const env = {
   LIVE_CALLBACK_TOKEN: 'the-token-of-this-year',
   API_KEYS_FILE: 'keys.json',
 }
-const esdb = { EVENT_STORE_URL: 'esdb://host:2113', AUDIT_SIGNING_KEY_FILE: 'key.pem' }
+const esdbEnv = { EVENT_STORE_URL: 'esdb://host:2113', AUDIT_SIGNING_KEY_FILE: 'key.pem' }
 
 /** Returns the error message for each invalid variable. */
 const findProblems = (variables: Environment): Record<string, string> => {
@@ -62,16 +62,16 @@ describe('loading missing or misspelled settings', () => {
   })
 
   it('ignores empty variables and variables that belong to Kubernetes or EventStoreDB', () => {
-    const others = ['EVENTSTORE_PORT', 'EVENTSTORE_SERVICE_HOST', 'EVENTSTORE_PORT_2113_TCP_ADDR', 'LIVE_SERVICE_PORT_HTTP']
-    const more = [
-      ...others,
+    const kubernetesNames = ['EVENTSTORE_PORT', 'EVENTSTORE_SERVICE_HOST', 'EVENTSTORE_PORT_2113_TCP_ADDR', 'LIVE_SERVICE_PORT_HTTP']
+    const unrelatedVariables = [
+      ...kubernetesNames,
       'EVENTSTORE_ADMIN_PASSWORD',
       'EVENTSTORE_IMAGE',
       'EVENTSTORE_CLUSTER_SIZE',
       'EVENTSTORE_DB',
       'EVENTSTORE_INSECURE',
     ].map((name) => [name, 'x'])
-    expect(findProblems({ ...env, LIVE_BASEURL: ' ', ...Object.fromEntries(more) })).toEqual({})
+    expect(findProblems({ ...env, LIVE_BASEURL: ' ', ...Object.fromEntries(unrelatedVariables) })).toEqual({})
     expect(isVendorConfigured({ LIVE_SERVICE_HOST: '10.0.0.1', LIVE_PORT: 'tcp://10.0.0.1:80' })).toBe(false)
   })
 
@@ -93,12 +93,12 @@ describe('loading missing or misspelled settings', () => {
 })
 
 describe('sandbox mode', () => {
-  const published = { LIVE_SECRET_KEY: '00112233445566778899aabbccddeeff'.repeat(2), LIVE_CALLBACK_TOKEN: 'x' }
+  const exampleSecrets = { LIVE_SECRET_KEY: '00112233445566778899aabbccddeeff'.repeat(2), LIVE_CALLBACK_TOKEN: 'x' }
 
   it('requires SANDBOX=allow to use the example secrets with a remote sandbox', () => {
-    const remote = { ...env, ...published, LIVE_BASE_URL: 'http://sandbox:3001' }
-    expect(Object.keys(findProblems(remote)).toSorted()).toEqual(['LIVE_BASE_URL', 'LIVE_CALLBACK_TOKEN', 'LIVE_SECRET_KEY'])
-    expect(loadSettings({ ...remote, SANDBOX: 'allow' }).sandbox).toBe(true)
+    const remoteSandboxEnv = { ...env, ...exampleSecrets, LIVE_BASE_URL: 'http://sandbox:3001' }
+    expect(Object.keys(findProblems(remoteSandboxEnv)).toSorted()).toEqual(['LIVE_BASE_URL', 'LIVE_CALLBACK_TOKEN', 'LIVE_SECRET_KEY'])
+    expect(loadSettings({ ...remoteSandboxEnv, SANDBOX: 'allow' }).sandbox).toBe(true)
   })
 
   it('rejects SANDBOX if its value is unknown or the real vendor is configured', () => {
@@ -107,9 +107,9 @@ describe('sandbox mode', () => {
   })
 
   it('rejects an EventStoreDB URL if the sandbox was started automatically', () => {
-    const beside = { ...env, ...esdb, LIVE_BASE_URL: 'http://127.0.0.1:3001' }
-    expect(Object.keys(findProblems({ ...beside, SANDBOX: 'beside' }))).toEqual(['EVENT_STORE_URL'])
-    expect(findProblems({ ...beside, SANDBOX: 'allow' })).toEqual({})
+    const localSandboxEnv = { ...env, ...esdbEnv, LIVE_BASE_URL: 'http://127.0.0.1:3001' }
+    expect(Object.keys(findProblems({ ...localSandboxEnv, SANDBOX: 'beside' }))).toEqual(['EVENT_STORE_URL'])
+    expect(findProblems({ ...localSandboxEnv, SANDBOX: 'allow' })).toEqual({})
   })
 })
 
@@ -136,7 +136,7 @@ describe('.env file formats', () => {
   let directory: string
   beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-env-'))))
   afterAll(() => rmSync(directory, { recursive: true }))
-  const read = (bytes: Buffer) => {
+  const loadEnvFile = (bytes: Buffer) => {
     const file = join(directory, '.env')
     writeFileSync(file, bytes)
     return withEnvFile({}, file)
@@ -144,30 +144,30 @@ describe('.env file formats', () => {
 
   const text = '# Vendor: 腾讯\nLIVE_BASE_URL="https://vendor.example"\nexport LIVE_SECRET_KEY=\'a key\'\nLOG_LEVEL = warn # quiet\n'
   const variables = { LIVE_BASE_URL: 'https://vendor.example', LIVE_SECRET_KEY: 'a key', LOG_LEVEL: 'warn' }
-  const bigEndian = (content: string) => Buffer.from(content, 'utf16le').swap16()
-  const lines = { '\\n': text, '\\r\\n': text.replaceAll('\n', '\r\n'), '\\r': text.replaceAll('\n', '\r') }
+  const encodeUtf16Be = (content: string) => Buffer.from(content, 'utf16le').swap16()
+  const contentByLineEnding = { '\\n': text, '\\r\\n': text.replaceAll('\n', '\r\n'), '\\r': text.replaceAll('\n', '\r') }
 
-  describe.each(Object.entries(lines))('with %s line endings', (_, content) => {
+  describe.each(Object.entries(contentByLineEnding))('with %s line endings', (_, content) => {
     it.each([
       ['UTF-8', Buffer.from(content)],
       ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${content}`)],
       ['UTF-16 LE with a byte order mark', Buffer.from(`\uFEFF${content}`, 'utf16le')],
       ['UTF-16 LE', Buffer.from(content, 'utf16le')],
-      ['UTF-16 BE with a byte order mark', bigEndian(`\uFEFF${content}`)],
-      ['UTF-16 BE', bigEndian(content)],
+      ['UTF-16 BE with a byte order mark', encodeUtf16Be(`\uFEFF${content}`)],
+      ['UTF-16 BE', encodeUtf16Be(content)],
     ])('reads every variable from a file encoded as %s', (_encoding, bytes) => {
-      expect(read(bytes)).toEqual(variables)
+      expect(loadEnvFile(bytes)).toEqual(variables)
     })
   })
 
   it.each(['LIVE_BASE_URL: https://vendor', 'LIVE_BASE_URL https://vendor', 'export LIVE_BASE_URL', '  LIVE_BASE_URL'])(
     'reports an error for the line %s, which is not a valid assignment',
     (line) => {
-      expect(() => read(Buffer.from(`PORT=1\n${line}\nHOST=::1\n`))).toThrow(/\n {2}LIVE_BASE_URL .*LIVE_BASE_URL=VALUE/)
+      expect(() => loadEnvFile(Buffer.from(`PORT=1\n${line}\nHOST=::1\n`))).toThrow(/\n {2}LIVE_BASE_URL .*LIVE_BASE_URL=VALUE/)
     },
   )
 
   it('reads no variables from an empty file', () => {
-    expect(read(Buffer.alloc(0))).toEqual({})
+    expect(loadEnvFile(Buffer.alloc(0))).toEqual({})
   })
 })

@@ -73,9 +73,9 @@ describe('loading secrets from files', () => {
 
 describe('loading settings that contain unexpanded shell syntax', () => {
   it.each(['"', "'"])('removes surrounding %s quotes from every value', (quote) => {
-    const plain = { ...env, PORT: '8080', DATA_DIR: directory, LIVE_CALLBACK_PATH_SECRET: '' }
-    const quoted = Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, quote + value + quote]))
-    expect(loadSettings(quoted)).toEqual(loadSettings(plain))
+    const plainEnv = { ...env, PORT: '8080', DATA_DIR: directory, LIVE_CALLBACK_PATH_SECRET: '' }
+    const quotedEnv = Object.fromEntries(Object.entries(plainEnv).map(([name, value]) => [name, quote + value + quote]))
+    expect(loadSettings(quotedEnv)).toEqual(loadSettings(plainEnv))
   })
 
   it('expands ~ in every path', () => {
@@ -139,14 +139,14 @@ describe('loading the proxy settings', () => {
 })
 
 describe('the production checklist', () => {
-  const esdb = (url: string) => ({ EVENT_STORE_URL: url, AUDIT_SIGNING_KEY_FILE: 'key.pem' })
+  const createEsdbEnv = (url: string) => ({ EVENT_STORE_URL: url, AUDIT_SIGNING_KEY_FILE: 'key.pem' })
   it.each<[id: string, expected: string, variables: Environment]>([
     ['store-tls', 'absent', {}],
     ['store-password', 'absent', {}],
-    ['store-tls', 'done', esdb('esdb://store.test')],
-    ['store-password', 'absent', esdb('esdb://store.test')],
-    ['store-password', 'open', esdb('esdb://admin:changeit@store.test')],
-    ['store-password', 'done', esdb('esdb://admin:other@store.test')],
+    ['store-tls', 'done', createEsdbEnv('esdb://store.test')],
+    ['store-password', 'absent', createEsdbEnv('esdb://store.test')],
+    ['store-password', 'open', createEsdbEnv('esdb://admin:changeit@store.test')],
+    ['store-password', 'done', createEsdbEnv('esdb://admin:other@store.test')],
     ['api-keys', 'absent', {}],
     ['metrics-closed', 'absent', {}],
     ['metrics-closed', 'open', { PUBLIC_URL: 'https://ledger.test' }],

@@ -28,8 +28,8 @@ const getError = (variables: Record<string, string | undefined>): SettingsError 
     throw error
   }
 }
-const findInvalidVariables = (more: Record<string, string | undefined>): string[] =>
-  getError({ ...env, ...more })?.problems.map(({ variable }) => variable) ?? []
+const findInvalidVariables = (overrides: Record<string, string | undefined>): string[] =>
+  getError({ ...env, ...overrides })?.problems.map(({ variable }) => variable) ?? []
 
 describe('loading the settings', () => {
   it('allows webhooks to localhost in sandbox mode', () => {
@@ -98,8 +98,8 @@ describe('loading the settings', () => {
   })
 
   it('lists all invalid variables in one error', () => {
-    const more = { PORT: '-1', LOG_LEVEL: 'loud', LIVE_BASE_URL: 'ftp://x', REQUIRE_REASON: 'yes', EVENT_STORE_URL: 'mysql://u:p@h' }
-    expect(findInvalidVariables(more).toSorted()).toEqual(['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LOG_LEVEL', 'PORT', 'REQUIRE_REASON'])
+    const invalidEnv = { PORT: '-1', LOG_LEVEL: 'loud', LIVE_BASE_URL: 'ftp://x', REQUIRE_REASON: 'yes', EVENT_STORE_URL: 'mysql://u:p@h' }
+    expect(findInvalidVariables(invalidEnv).toSorted()).toEqual(['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LOG_LEVEL', 'PORT', 'REQUIRE_REASON'])
   })
 
   it.each([
@@ -149,11 +149,11 @@ describe('loading the settings', () => {
     ['AUDIT_CHECKPOINT_SINK', ['/mnt/worm', 'https://worm.example/x'], ['http://worm.example', 's3://bucket']],
     ['LOG_LEVEL', ['fatal', 'trace', 'silent'], ['INFO']],
     ['REQUIRE_REASON', ['true', 'false'], ['1']],
-  ])('accepts valid values of %s and reports invalid ones', (variable, good, bad) => {
-    for (const value of good) {
+  ])('accepts valid values of %s and reports invalid ones', (variable, validValues, invalidValues) => {
+    for (const value of validValues) {
       expect([value, findInvalidVariables({ [variable]: value })]).toEqual([value, []])
     }
-    for (const value of bad) {
+    for (const value of invalidValues) {
       expect([value, findInvalidVariables({ [variable]: value })]).toEqual([value, [variable]])
     }
   })
@@ -187,14 +187,14 @@ describe('loading the settings', () => {
   })
 
   it('matches IPv4 and IPv6 addresses against the allowed ranges', () => {
-    const allowed = loadSettings({ ...env, LIVE_CALLBACK_ALLOWED_IPS: '10.1.0.0/16,203.0.113.7,2001:db8::/32' }).live.callbackAllowedIps!
-    expect(['10.1.2.3', '203.0.113.7', '10.2.0.1', '203.0.113.8'].map((ip) => allowed.check(ip, 'ipv4'))).toEqual([
+    const allowedIps = loadSettings({ ...env, LIVE_CALLBACK_ALLOWED_IPS: '10.1.0.0/16,203.0.113.7,2001:db8::/32' }).live.callbackAllowedIps!
+    expect(['10.1.2.3', '203.0.113.7', '10.2.0.1', '203.0.113.8'].map((ip) => allowedIps.check(ip, 'ipv4'))).toEqual([
       true,
       true,
       false,
       false,
     ])
-    expect(['2001:db8::1', '::ffff:10.1.2.3', '::1'].map((ip) => allowed.check(ip, 'ipv6'))).toEqual([true, true, false])
+    expect(['2001:db8::1', '::ffff:10.1.2.3', '::1'].map((ip) => allowedIps.check(ip, 'ipv6'))).toEqual([true, true, false])
   })
 
   it('requires AUDIT_SIGNING_KEY_FILE when the store is EventStoreDB', () => {
@@ -207,9 +207,12 @@ describe('loading the settings', () => {
   it('never includes a secret in an error message or in the displayed event store URL', () => {
     const secret = 'hunter2-hunter2-hunter2'
     const names = ['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_CALLBACK_UNSIGNED', 'LIVE_CALLBACK_ALLOWED_IPS', 'PORT']
-    const more = ['LIVE_CALLBACK_PATH_SECRET', 'LEDGER_ORIGIN', 'CORS_ORIGINS', 'LOG_LEVEL', 'OIDC_ISSUER', 'AUDIT_CHECKPOINT_SINK']
-    const settingsError = getError({ ...env, ...Object.fromEntries([...names, ...more].map((name) => [name, `esdb://${secret}/ +`])) })
-    expect(settingsError?.problems.length).toBeGreaterThanOrEqual(names.length + more.length)
+    const otherNames = ['LIVE_CALLBACK_PATH_SECRET', 'LEDGER_ORIGIN', 'CORS_ORIGINS', 'LOG_LEVEL', 'OIDC_ISSUER', 'AUDIT_CHECKPOINT_SINK']
+    const settingsError = getError({
+      ...env,
+      ...Object.fromEntries([...names, ...otherNames].map((name) => [name, `esdb://${secret}/ +`])),
+    })
+    expect(settingsError?.problems.length).toBeGreaterThanOrEqual(names.length + otherNames.length)
     expect(settingsError?.message).not.toContain(secret)
     const { eventStore } = loadSettings({
       ...env,

@@ -12,14 +12,14 @@ describe('a request that arrives during shutdown', () => {
     await app.listen(0, '127.0.0.1')
     const { hostname, port } = new URL(await app.getUrl())
     const server = app.getHttpServer() as Server
-    let accepted: Socket | undefined
-    server.on('connection', (socket) => (accepted = socket))
+    let serverSocket: Socket | undefined
+    server.on('connection', (socket) => (serverSocket = socket))
     const socket = connect(Number(port), hostname)
     await once(socket, 'connect')
     const response = text(socket)
     // Start the request, so that the connection is not closed as idle.
     socket.write(`GET ${path} HTTP/1.1\r\nHost: ${hostname}\r\n`)
-    await eventually(() => (accepted?.bytesRead ?? 0) > 0)
+    await eventually(() => (serverSocket?.bytesRead ?? 0) > 0)
     const closed = app.close()
     await eventually(() => !server.listening)
     socket.write('\r\n')

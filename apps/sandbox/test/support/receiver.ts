@@ -53,13 +53,13 @@ export async function startReceiver(getStatus: (received: ReceivedRequest) => nu
 export type TestReceiver = Awaited<ReturnType<typeof startReceiver>>
 
 /** Polls until the function returns a truthy value, and returns that value. */
-export async function eventually<T>(poll: () => T | undefined | false | Promise<T | undefined | false>, deadlineMs = 60_000): Promise<T> {
-  for (const end = Date.now() + deadlineMs; ; await sleep(10)) {
+export async function eventually<T>(poll: () => T | undefined | false | Promise<T | undefined | false>, timeoutMs = 60_000): Promise<T> {
+  for (const deadline = Date.now() + timeoutMs; ; await sleep(10)) {
     const value = await poll()
     if (value) {
       return value
     }
-    if (Date.now() > end) {
+    if (Date.now() > deadline) {
       throw new Error('Timed out waiting for the condition')
     }
   }

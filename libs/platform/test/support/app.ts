@@ -105,9 +105,9 @@ export const startApp = async ({
       { provide: HEALTH_CHECKS, useValue: checks },
     ],
   }
-  const testing = await Test.createTestingModule({ imports: [module] }).compile()
+  const testingModule = await Test.createTestingModule({ imports: [module] }).compile()
   const adapter = new FastifyAdapter({ ...fastifyOptions })
-  const app = testing.createNestApplication<NestFastifyApplication>(adapter, { bodyParser: false, bufferLogs: true })
+  const app = testingModule.createNestApplication<NestFastifyApplication>(adapter, { bodyParser: false, bufferLogs: true })
   const fastify = adapter.getInstance()
   app.useLogger(new NestLoggerAdapter(logger))
   registerRequestChecks(fastify)

@@ -30,8 +30,13 @@ export const startIssuer = async () => {
       (['RS256', 'ES256', 'EdDSA'] as const).map(async (alg) => [alg, await generateKeyPair(alg, { extractable: true })] as const),
     ),
   )
-  const publish = async (kid: string, alg: Algorithm) => ({ ...(await exportJWK(keyPairs.get(alg)!.publicKey)), kid, alg, use: 'sig' })
-  let keys: JWK[] = await Promise.all([...keyPairs.keys()].map((alg) => publish(alg, alg)))
+  const exportPublicJwk = async (kid: string, alg: Algorithm) => ({
+    ...(await exportJWK(keyPairs.get(alg)!.publicKey)),
+    kid,
+    alg,
+    use: 'sig',
+  })
+  let keys: JWK[] = await Promise.all([...keyPairs.keys()].map((alg) => exportPublicJwk(alg, alg)))
   const state = {
     away: false,
     speaksFor: undefined as string | undefined,
@@ -125,7 +130,7 @@ export const startIssuer = async () => {
     /** Replaces all keys with a single new ES256 key, and returns its ID. */
     rotate: async (kid = 'rotated'): Promise<string> => {
       keyPairs.set('ES256', await generateKeyPair('ES256', { extractable: true }))
-      keys = [await publish(kid, 'ES256')]
+      keys = [await exportPublicJwk(kid, 'ES256')]
       return kid
     },
     signIn,
