@@ -16,20 +16,20 @@ import {
 describe('the examples in audit-format.md', () => {
   let page = ''
   let verifier: NoteVerifier
-  const examples = (kind: string): string[] =>
+  const findExamples = (kind: string): string[] =>
     [...page.matchAll(new RegExp(`^\`\`\`${kind}\n([^]*?)^\`\`\`$`, 'gm'))].map(([, text]) => text!)
 
   beforeAll(async () => {
     page = await readFile('docs/reference/audit-format.md', 'utf8')
-    const read = parseNoteVerifier(examples('vkey')[0]!)
-    if (!read.ok) {
-      throw new Error(read.why)
+    const parsed = parseNoteVerifier(findExamples('vkey')[0]!)
+    if (!parsed.ok) {
+      throw new Error(parsed.why)
     }
-    verifier = read.verifier
+    verifier = parsed.verifier
   })
 
   it('show the Merkle leaf and leaf hash that the example event produces', () => {
-    const [content, leaf] = [examples('content')[0]!.trim(), examples('leaf')[0]!.trim()]
+    const [content, leaf] = [findExamples('content')[0]!.trim(), findExamples('leaf')[0]!.trim()]
     const salt = /salt `([^`]+)`/.exec(page)![1]!
     expect(toCanonicalJson(JSON.parse(content))).toBe(content)
     const commitment = createHash('sha256').update(salt, 'base64').update(content).digest('base64')
@@ -39,10 +39,10 @@ describe('the examples in audit-format.md', () => {
   })
 
   it('show that an erased event keeps its Merkle leaf, and list the correct content hash for that event', () => {
-    const content = examples('erased')[0]!.trim()
+    const content = findExamples('erased')[0]!.trim()
     const event = JSON.parse(content) as RecordedEvent
     expect(toMerkleLeaf(event)).toMatchObject({
-      leaf: examples('leaf')[0]!.trim(),
+      leaf: findExamples('leaf')[0]!.trim(),
       content,
       erasure: (event.metadata['erasure'] as JsonObject)['id'],
     })
@@ -50,15 +50,15 @@ describe('the examples in audit-format.md', () => {
   })
 
   it('show a valid checkpoint for a log that contains only the example event', () => {
-    const leaf = examples('leaf')[0]!.trim()
-    expect(verifyCheckpoint(examples('note')[0]!, [verifier])).toMatchObject({
+    const leaf = findExamples('leaf')[0]!.trim()
+    expect(verifyCheckpoint(findExamples('note')[0]!, [verifier])).toMatchObject({
       ok: true,
       checkpoint: { origin: verifier.name, size: 1, root: hashLeaf(leaf) },
     })
   })
 
   it('show a valid key rotation statement', () => {
-    expect(verifyRotation(examples('note')[1]!, verifier)).toMatchObject({
+    expect(verifyRotation(findExamples('note')[1]!, verifier)).toMatchObject({
       ok: true,
       rotation: { origin: verifier.name, from: verifier.vkey },
     })

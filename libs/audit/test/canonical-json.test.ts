@@ -13,18 +13,18 @@ const referenceCanonicalJson = (value: unknown): string => {
     return JSON.stringify(value)
   }
   const members = Object.entries(value).map(([name, value]) => ({
-    units: [...unitsOf(name)],
+    units: [...toCodeUnits(name)],
     text: `${JSON.stringify(name)}:${referenceCanonicalJson(value)}`,
   }))
   return `{${members
-    .toSorted((a, b) => compareUnits(a.units, b.units))
+    .toSorted((a, b) => compareCodeUnits(a.units, b.units))
     .map(({ text }) => text)
     .join(',')}}`
 }
-const unitsOf = (name: string): number[] => Array.from({ length: name.length }, (_, place) => name.charCodeAt(place))
-const compareUnits = (a: readonly number[], b: readonly number[]): number => {
-  const place = a.findIndex((unit, place) => unit !== b[place])
-  return place < 0 ? a.length - b.length : a[place]! - (b[place] ?? -1)
+const toCodeUnits = (name: string): number[] => Array.from({ length: name.length }, (_, index) => name.charCodeAt(index))
+const compareCodeUnits = (a: readonly number[], b: readonly number[]): number => {
+  const index = a.findIndex((unit, index) => unit !== b[index])
+  return index < 0 ? a.length - b.length : a[index]! - (b[index] ?? -1)
 }
 
 const names = fc.oneof(
@@ -43,10 +43,10 @@ const json = fc.letrec((tie) => ({
     fc.string({ unit: fc.nat({ max: 0xff_ff }).map((unit) => String.fromCharCode(unit)) }),
   ),
   array: fc.array(tie('value')),
-  object: fc.array(fc.tuple(names, tie('value'))).map((members) => JSON.parse(textOf(members)) as unknown),
+  object: fc.array(fc.tuple(names, tie('value'))).map((members) => JSON.parse(serializeMembers(members)) as unknown),
 })).value
 /** Objects are built by parsing JSON, as a store does, so that `__proto__` becomes an ordinary key. */
-const textOf = (members: readonly (readonly [string, unknown])[]): string =>
+const serializeMembers = (members: readonly (readonly [string, unknown])[]): string =>
   `{${members.map(([name, value]) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join(',')}}`
 
 const parse = (text: string): unknown => JSON.parse(text)
@@ -147,7 +147,7 @@ describe('canonical JSON', () => {
     expect(toCanonicalJson(Object.fromEntries(members))).toBe(referenceCanonicalJson(Object.fromEntries(members)))
   })
 
-  it('handles nesting that is too deep for recursion', () => {
+  it('serializes a value that is nested too deeply for recursion', () => {
     const depth = 200_000
     const text = `${'['.repeat(depth)}{"a":1,"b":[2,{}]}${']'.repeat(depth)}`
     expect(toCanonicalJson(parse(text)) === text).toBe(true)

@@ -9,7 +9,7 @@ import { adoptTestKey, expectCaughtUp, createTestDirectory, origin, appendToStre
 import { createTestSigner, captureRefusal, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
 
 describe('a checkpoint signer with external checkpoint storage (a sink)', () => {
-  const noteOf = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
+  const signCheckpoint = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
     signNote(formatCheckpoint({ origin: name, size, root }), { name: origin, privateKey: key.privateKey })
   const setUp = async (events = 3) => {
     const store = createMemoryStore()
@@ -18,8 +18,8 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     const directory = join(createTestDirectory(), 'sink')
     return { store, key, directory, sink: openCheckpointSink(directory) }
   }
-  const filesIn = (directory: string): string[] => readdirSync(directory).toSorted()
-  const latestIn = (directory: string): string => readFileSync(join(directory, 'latest.txt'), 'utf8')
+  const listFiles = (directory: string): string[] => readdirSync(directory).toSorted()
+  const readLatestCheckpoint = (directory: string): string => readFileSync(join(directory, 'latest.txt'), 'utf8')
 
   it('writes each checkpoint to a file named after its tree size, and updates latest.txt', async () => {
     const { store, key, directory, sink } = await setUp()
@@ -27,20 +27,20 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     await signer.checkpointNow()
     await appendToStreams(store, 'room-a')
     const { note } = await signer.checkpointNow()
-    expect(filesIn(directory)).toEqual(['checkpoint-3.txt', 'checkpoint-4.txt', 'latest.txt'])
-    expect([latestIn(directory), signer.status().sinkFailure]).toEqual([note, undefined])
+    expect(listFiles(directory)).toEqual(['checkpoint-3.txt', 'checkpoint-4.txt', 'latest.txt'])
+    expect([readLatestCheckpoint(directory), signer.status().sinkFailure]).toEqual([note, undefined])
   })
 
   it("refuses to sign while the sink's checkpoint covers more events than the log contains", async () => {
     const { store, key, directory, sink } = await setUp()
-    const complete = createMemoryStore()
+    const completeStore = createMemoryStore()
     const events = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
     for (const { id, type, data, metadata } of events) {
-      await complete.append('room-a', [{ id, type, data, metadata }], 'any')
+      await completeStore.append('room-a', [{ id, type, data, metadata }], 'any')
     }
-    await appendToStreams(complete, 'room-z')
+    await appendToStreams(completeStore, 'room-z')
     mkdirSync(directory)
-    writeFileSync(join(directory, 'latest.txt'), noteOf(key, 4, (await computeExpectedRoot(complete)).root))
+    writeFileSync(join(directory, 'latest.txt'), signCheckpoint(key, 4, (await computeExpectedRoot(completeStore)).root))
 
     const signer = await createTestSigner(store, key, { sink })
     expect(await captureRefusal(signer)).toMatchObject({
@@ -49,8 +49,8 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     })
     expect(await readCheckpointSizes(store)).toEqual([])
     expect(signer.status().refused).toMatchObject({ kind: 'inconsistent' })
-    const [, , , missing] = await Array.fromAsync(complete.readAll())
-    const { id, type, data, metadata } = missing!
+    const [, , , missingEvent] = await Array.fromAsync(completeStore.readAll())
+    const { id, type, data, metadata } = missingEvent!
     await store.append('room-z', [{ id, type, data, metadata }], 'any')
     expect(await signer.checkpointNow()).toMatchObject({ size: 4 })
     expect([signer.status().refused, signer.messages.at(-1)]).toEqual([undefined, 'Checkpoint signing has resumed'])
@@ -59,27 +59,27 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
   it("refuses to sign, even at shutdown, if the sink's checkpoint has a conflicting root hash", async () => {
     const { store, key, directory, sink } = await setUp()
     mkdirSync(directory)
-    writeFileSync(join(directory, 'latest.txt'), noteOf(key, 2, Buffer.alloc(32, 7)))
+    writeFileSync(join(directory, 'latest.txt'), signCheckpoint(key, 2, Buffer.alloc(32, 7)))
     const signer = await createTestSigner(store, key, { sink })
     signer.start()
     await eventually(
       () => signer.status().refused,
-      (refused) => refused?.kind === 'inconsistent',
+      (refusal) => refusal?.kind === 'inconsistent',
     )
     await signer.stop()
-    expect([await readCheckpointSizes(store), filesIn(directory)]).toEqual([[], ['latest.txt']])
+    expect([await readCheckpointSizes(store), listFiles(directory)]).toEqual([[], ['latest.txt']])
   })
 
-  it.each<[string, (key: TestSigningKey, foreign: TestSigningKey) => string]>([
+  it.each<[string, (key: TestSigningKey, otherKey: TestSigningKey) => string]>([
     ['arbitrary text', () => 'hello'],
     ['an empty file', () => ''],
-    ['a checkpoint signed by another key', (_, foreign) => noteOf(foreign, 1, Buffer.alloc(32))],
-    ['a checkpoint from another log', (key) => noteOf(key, 1, Buffer.alloc(32), 'another.log')],
-    ['an altered checkpoint', (key) => noteOf(key, 1, Buffer.alloc(32)).replace('\n1\n', '\n2\n')],
-  ])('refuses to sign if the sink contains %s', async (_, textOf) => {
+    ['a checkpoint signed by another key', (_, otherKey) => signCheckpoint(otherKey, 1, Buffer.alloc(32))],
+    ['a checkpoint from another log', (key) => signCheckpoint(key, 1, Buffer.alloc(32), 'another.log')],
+    ['an altered checkpoint', (key) => signCheckpoint(key, 1, Buffer.alloc(32)).replace('\n1\n', '\n2\n')],
+  ])('refuses to sign if the sink contains %s', async (_, buildContent) => {
     const { store, key, directory, sink } = await setUp()
     mkdirSync(directory)
-    writeFileSync(join(directory, 'latest.txt'), textOf(key, await adoptTestKey(createMemoryStore())))
+    writeFileSync(join(directory, 'latest.txt'), buildContent(key, await adoptTestKey(createMemoryStore())))
     expect(await captureRefusal(await createTestSigner(store, key, { sink }))).toMatchObject({ kind: 'inconsistent' })
     expect(await readCheckpointSizes(store)).toEqual([])
   })
@@ -93,30 +93,30 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away', message: expect.stringContaining(directory) })
     mkdirSync(directory)
     await signer.checkpointNow()
-    expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
+    expect(listFiles(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
   it('requires the sink to be available only for the first checkpoint, and uploads missed checkpoints after an outage', async () => {
     const { store, key } = await setUp()
-    let away = true
+    let isUnavailable = true
     const storedNotes = new Map<number | 'latest', string>()
-    const orAway = () => (away ? Promise.reject(new Error('away')) : Promise.resolve())
+    const rejectIfUnavailable = () => (isUnavailable ? Promise.reject(new Error('away')) : Promise.resolve())
     const sink: CheckpointSink = {
       name: 'held',
-      latest: async () => (await orAway(), storedNotes.get('latest')),
-      put: async (size, note) => void (await orAway(), storedNotes.set(size, note).set('latest', note)),
+      latest: async () => (await rejectIfUnavailable(), storedNotes.get('latest')),
+      put: async (size, note) => void (await rejectIfUnavailable(), storedNotes.set(size, note).set('latest', note)),
     }
     const signer = await createTestSigner(store, key, { sink })
     expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away' })
-    away = false
+    isUnavailable = false
     await signer.checkpointNow()
-    away = true
+    isUnavailable = true
     for (let n = 0; n < 3; n += 1) {
       await appendToStreams(store, 'room-a')
       await signer.checkpointNow()
     }
     expect([signer.status().refused, signer.status().sinkFailure]).toEqual([undefined, 'away'])
-    away = false
+    isUnavailable = false
     await signer.checkpointNow()
     expect([[...storedNotes.keys()], signer.status().sinkFailure]).toEqual([[3, 'latest', 4, 5, 6], undefined])
   })
@@ -149,15 +149,18 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
-    const altered: EventStore = {
+    const alteredStore: EventStore = {
       ...store,
       follow: async function* (options) {
         for await (const batch of store.follow(options)) {
-          yield { ...batch, events: batch.events.map((one) => (one.stream === 'room-b' ? { ...one, data: { roomId: 'altered' } } : one)) }
+          yield {
+            ...batch,
+            events: batch.events.map((event) => (event.stream === 'room-b' ? { ...event, data: { roomId: 'altered' } } : event)),
+          }
         }
       },
     }
-    const signer = await createTestSigner(altered, key)
+    const signer = await createTestSigner(alteredStore, key)
     await expectCaughtUp(signer.auditLog)
     expect(await captureRefusal(signer)).toMatchObject({
       kind: 'inconsistent',
@@ -166,23 +169,23 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     expect(signer.messages.join('\n')).toContain('rebuilt')
   })
 
-  it('is rebuilt without suspending signing if its file is corrupt but the events are intact', async () => {
+  it('is rebuilt without suspending signing if the tree is corrupt but the events are intact', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
-    let first = true
-    const once: EventStore = {
+    let isFirstSubscription = true
+    const alteredOnceStore: EventStore = {
       ...store,
       follow: async function* (options) {
-        const alters = first
-        first = false
+        const shouldAlter = isFirstSubscription
+        isFirstSubscription = false
         for await (const batch of store.follow(options)) {
-          yield alters ? { ...batch, events: batch.events.map((one) => ({ ...one, data: { roomId: 'altered' } })) } : batch
+          yield shouldAlter ? { ...batch, events: batch.events.map((event) => ({ ...event, data: { roomId: 'altered' } })) } : batch
         }
       },
     }
-    const signer = await createTestSigner(once, key)
+    const signer = await createTestSigner(alteredOnceStore, key)
     await appendToStreams(store, 'room-d')
     expect(await signer.checkpointNow()).toMatchObject(await computeExpectedRoot(store))
     expect(signer.status().refused).toBeUndefined()

@@ -55,15 +55,15 @@ describe('the checkpoint signer', () => {
       expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(100)
     }
 
-    const slow = await createTestSigner(store, key, { intervalMs: 3_600_000 })
-    slow.start()
+    const slowSigner = await createTestSigner(store, key, { intervalMs: 3_600_000 })
+    slowSigner.start()
     await signer.stop()
     await appendToStreams(store, 'room-a')
-    await slow.stop()
+    await slowSigner.stop()
     expect(await readCheckpointSizes(store)).toEqual([1, 2, 3, 4])
   })
 
-  const onServer = async (): Promise<EventStore> => {
+  const openEsdbTestStore = async (): Promise<EventStore> => {
     const double = await startDouble()
     const store = await openEsdbStoreWithoutProjections({ connectionString: double.url })
     onTestFinished(async () => {
@@ -74,9 +74,9 @@ describe('the checkpoint signer', () => {
   }
   it.each<[string, () => Promise<EventStore>]>([
     ['in memory', async () => createMemoryStore()],
-    ['on EventStoreDB', onServer],
-  ])('does not sign duplicate or extra checkpoints when two instances share a store (%s)', async (_, open) => {
-    const store = await open()
+    ['on EventStoreDB', openEsdbTestStore],
+  ])('does not sign duplicate or extra checkpoints when two instances share a store (%s)', async (_, openStore) => {
+    const store = await openStore()
     const key = await adoptTestKey(store)
     const [a, b] = [await createTestSigner(store, key, { intervalMs: 200 }), await createTestSigner(store, key, { intervalMs: 200 })]
     a.start()
@@ -97,36 +97,36 @@ describe('the checkpoint signer', () => {
   it('returns the newer checkpoint when another instance signs concurrently', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
-    const other = await createTestSigner(store, key)
-    let between = true
-    const interrupted: EventStore = {
+    const otherSigner = await createTestSigner(store, key)
+    let shouldInterrupt = true
+    const interruptedStore: EventStore = {
       ...store,
       append: async (stream, ...rest) => {
-        if (stream === 'auditCheckpoints' && between) {
-          between = false
+        if (stream === 'auditCheckpoints' && shouldInterrupt) {
+          shouldInterrupt = false
           await appendToStreams(store, 'room-b')
-          await other.checkpointNow()
+          await otherSigner.checkpointNow()
         }
         return store.append(stream, ...rest)
       },
     }
     await appendToStreams(store, 'room-a')
-    const { note, size } = await (await createTestSigner(interrupted, key)).checkpointNow()
-    expect([size, note, await readCheckpointSizes(store)]).toEqual([2, other.status().last?.note, [2]])
+    const { note, size } = await (await createTestSigner(interruptedStore, key)).checkpointNow()
+    expect([size, note, await readCheckpointSizes(store)]).toEqual([2, otherSigner.status().last?.note, [2]])
   })
 
   it('stores all checkpoints in order when two instances handle concurrent requests', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     const signers = [await createTestSigner(store, key), await createTestSigner(store, key)]
-    const asked: Promise<{ note: string }>[] = []
+    const requests: Promise<{ note: string }>[] = []
     for (let n = 0; n < 30; n += 1) {
       await appendToStreams(store, 'room-a')
-      asked.push(signers[n % 2]!.checkpointNow())
+      requests.push(signers[n % 2]!.checkpointNow())
     }
-    const notes = (await Promise.all(asked)).map(({ note }) => note)
-    const kept = await readSignedCheckpoints(store)
-    expect(notes.every((note) => kept.some((one) => one.note === note))).toBe(true)
+    const notes = (await Promise.all(requests)).map(({ note }) => note)
+    const storedCheckpoints = await readSignedCheckpoints(store)
+    expect(notes.every((note) => storedCheckpoints.some((checkpoint) => checkpoint.note === note))).toBe(true)
     const sizes = await readCheckpointSizes(store)
     expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
     expect(sizes.at(-1)).toBe(30)
@@ -136,20 +136,20 @@ describe('the checkpoint signer', () => {
 describe('key rotation', () => {
   it('stops an instance that still has the old key from signing checkpoints', async () => {
     const store = createMemoryStore()
-    const old = await adoptTestKey(store)
-    const signer = await createTestSigner(store, old)
+    const oldKey = await adoptTestKey(store)
+    const signer = await createTestSigner(store, oldKey)
     await appendToStreams(store, 'room-a')
     await signer.checkpointNow()
-    const next = await adoptTestKey(createMemoryStore())
+    const newKey = await adoptTestKey(createMemoryStore())
     const at = new Date().toISOString()
     const statements = signRotationStatement(
-      { origin, from: old.verifier.vkey, to: next.verifier.vkey, at },
-      { name: origin, privateKey: old.privateKey },
+      { origin, from: oldKey.verifier.vkey, to: newKey.verifier.vkey, at },
+      { name: origin, privateKey: oldKey.privateKey },
     )
-    expect(await registerSigningKey({ store, verifier: next.verifier, statements, now: () => at })).toMatchObject({ ok: true })
+    expect(await registerSigningKey({ store, verifier: newKey.verifier, statements, now: () => at })).toMatchObject({ ok: true })
     await appendToStreams(store, 'room-a')
     expect(await captureRefusal(signer)).toMatchObject({ kind: 'key-replaced' })
     expect(await readCheckpointSizes(store)).toEqual([1])
-    expect(await (await createTestSigner(store, next)).checkpointNow()).toMatchObject({ size: 2 })
+    expect(await (await createTestSigner(store, newKey)).checkpointNow()).toMatchObject({ size: 2 })
   })
 })

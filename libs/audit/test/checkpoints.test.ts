@@ -60,14 +60,14 @@ describe('checkpoint verification', () => {
   })
 
   it('returns different errors for an unknown key, an altered body, and malformed input', () => {
-    const stranger = createNoteVerifier(origin, generateKeyPairSync('ed25519').publicKey)
-    expect(verifyCheckpoint(note, [stranger])).toEqual({ ok: false, problem: 'no-known-key' })
+    const unknownVerifier = createNoteVerifier(origin, generateKeyPairSync('ed25519').publicKey)
+    expect(verifyCheckpoint(note, [unknownVerifier])).toEqual({ ok: false, problem: 'no-known-key' })
     expect(verifyCheckpoint(note.replace('\n7\n', '\n8\n'), [verifier])).toEqual({ ok: false, problem: 'bad-signature' })
     expect(verifyCheckpoint('checkpoint', [verifier])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it('rejects text that has a valid signature but is not a checkpoint', () => {
-    const other = signNote('a letter\n', { name: origin, privateKey })
-    expect(verifyCheckpoint(other, [verifier])).toEqual({ ok: false, problem: 'no-checkpoint' })
+    const otherNote = signNote('a letter\n', { name: origin, privateKey })
+    expect(verifyCheckpoint(otherNote, [verifier])).toEqual({ ok: false, problem: 'no-checkpoint' })
   })
 })

@@ -10,10 +10,10 @@ export interface StoredTree {
 /** Builds a tree from the leaves, and keeps its nodes in an array in storage order. */
 export const buildTree = (leaves: readonly Uint8Array[]): StoredTree => {
   const nodes: Buffer[] = []
-  const readNode: MerkleNodeReader = (place) => {
-    const node = nodes[place]
+  const readNode: MerkleNodeReader = (nodeIndex) => {
+    const node = nodes[nodeIndex]
     if (!node) {
-      throw new RangeError(`no node is stored at ${place}`)
+      throw new RangeError(`no node is stored at ${nodeIndex}`)
     }
     return node
   }

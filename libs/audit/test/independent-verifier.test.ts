@@ -37,9 +37,15 @@ interface Claim {
   readonly note: string
 }
 
-const accepts = ({ leaf, index, size, proof, note }: Claim): boolean => {
+const isAcceptedBySigstore = ({ leaf, index, size, proof, note }: Claim): boolean => {
   const entity: SignedEntity = {
-    signature: { signature: Buffer.of(0), compareSignature: yes, compareDigest: yes, compareSignedDigest: yes, verifySignature: yes },
+    signature: {
+      signature: Buffer.of(0),
+      compareSignature: alwaysTrue,
+      compareDigest: alwaysTrue,
+      compareSignedDigest: alwaysTrue,
+      verifySignature: alwaysTrue,
+    },
     key: { $case: 'public-key', hint: '' },
     timestamps: [],
     tlogEntries: [
@@ -70,7 +76,7 @@ const accepts = ({ leaf, index, size, proof, note }: Claim): boolean => {
     throw error
   }
 }
-const yes = (): boolean => true
+const alwaysTrue = (): boolean => true
 
 /** Generates a log that contains the entry at a random index, and a checkpoint size that covers the entry. */
 const logs = fc
@@ -84,7 +90,7 @@ const logs = fc
     }),
   )
 
-const claimOf = ({ leaves, index, size }: { leaves: readonly Uint8Array[]; index: number; size: number }): Claim => {
+const buildClaim = ({ leaves, index, size }: { leaves: readonly Uint8Array[]; index: number; size: number }): Claim => {
   const { readNode } = buildTree(leaves)
   const note = signNote(formatCheckpoint({ origin, size, root: computeRoot(size, readNode) }), { name: origin, privateKey })
   return { leaf: entry, index, size, proof: buildInclusionProof(index, size, readNode), note }
@@ -94,7 +100,7 @@ describe("Sigstore's verifier", () => {
   it('accepts our inclusion proofs, roots, and signed checkpoints', () => {
     fc.assert(
       fc.property(logs, (log) => {
-        expect(accepts(claimOf(log))).toBe(true)
+        expect(isAcceptedBySigstore(buildClaim(log))).toBe(true)
       }),
     )
   })
@@ -102,8 +108,8 @@ describe("Sigstore's verifier", () => {
   it('rejects an altered leaf, index, proof, or checkpoint', () => {
     fc.assert(
       fc.property(logs, (log) => {
-        const claim = claimOf(log)
-        const stranger = generateKeyPairSync('ed25519').privateKey
+        const claim = buildClaim(log)
+        const unknownKey = generateKeyPairSync('ed25519').privateKey
         const body = claim.note.slice(0, claim.note.indexOf('\n\n') + 1)
         const altered = [
           { ...claim, leaf: Buffer.concat([entry, Buffer.from(' ')]) },
@@ -111,9 +117,9 @@ describe("Sigstore's verifier", () => {
           { ...claim, proof: [...claim.proof, Buffer.alloc(32)] },
           { ...claim, proof: claim.proof.slice(1).concat(Buffer.alloc(32)) },
           { ...claim, note: claim.note.replace(`\n${claim.size}\n`, `\n${claim.size + 1}\n`) },
-          { ...claim, note: signNote(body, { name: origin, privateKey: stranger }) },
+          { ...claim, note: signNote(body, { name: origin, privateKey: unknownKey }) },
         ]
-        expect(altered.filter(accepts)).toEqual([])
+        expect(altered.filter(isAcceptedBySigstore)).toEqual([])
       }),
     )
   })

@@ -20,13 +20,13 @@ import { createTestDirectory, origin } from './support/ledger.js'
 
 const at = '2026-01-01T00:00:00.000Z'
 const now = () => at
-const newKey = (): { privateKey: KeyObject; verifier: NoteVerifier } => {
+const generateKey = (): { privateKey: KeyObject; verifier: NoteVerifier } => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
   return { privateKey, verifier: createNoteVerifier(origin, publicKey) }
 }
-const signStatement = (from: ReturnType<typeof newKey>, to: ReturnType<typeof newKey>): string =>
+const signStatement = (from: ReturnType<typeof generateKey>, to: ReturnType<typeof generateKey>): string =>
   signRotationStatement({ origin, from: from.verifier.vkey, to: to.verifier.vkey, at }, { name: origin, privateKey: from.privateKey })
-const adopt = (store: EventStore, { verifier }: { verifier: NoteVerifier }, statements?: string) =>
+const registerKey = (store: EventStore, { verifier }: { verifier: NoteVerifier }, statements?: string) =>
   registerSigningKey({ store, verifier, statements, now })
 
 describe('a key file', () => {
@@ -34,10 +34,10 @@ describe('a key file', () => {
     const directory = createTestDirectory()
     const file = join(directory, 'deep', 'key.pem')
     expect(readKeyFile(file)).toMatchObject({ ok: false, problem: 'missing' })
-    const made = createKeyFile(file)
+    const createdKey = createKeyFile(file)
     expect(statSync(file).mode & 0o777).toBe(0o600)
-    const read = readKeyFile(file)
-    expect(read.ok && read.privateKey.equals(made)).toBe(true)
+    const result = readKeyFile(file)
+    expect(result.ok && result.privateKey.equals(createdKey)).toBe(true)
     expect(readdirSync(join(directory, 'deep'))).toEqual(['key.pem'])
   })
 
@@ -63,9 +63,9 @@ describe('a key file', () => {
   ])('is rejected if it contains %s, and the error does not reveal its content', (_, text) => {
     const file = join(createTestDirectory(), 'key.pem')
     writeFileSync(file, text)
-    const read = readKeyFile(file)
-    expect(read.ok).toBe(false)
-    expect(JSON.stringify(read)).not.toContain('secret')
+    const result = readKeyFile(file)
+    expect(result.ok).toBe(false)
+    expect(JSON.stringify(result)).not.toContain('secret')
   })
 
   it('is reported as unreadable if the path is a directory', () => {
@@ -76,9 +76,9 @@ describe('a key file', () => {
 describe('registering a signing key', () => {
   it('accepts the first key unconditionally and records it only once', async () => {
     const store = createMemoryStore()
-    const key = newKey()
-    for (let time = 0; time < 2; time += 1) {
-      expect(await adopt(store, key)).toMatchObject({ ok: true })
+    const key = generateKey()
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      expect(await registerKey(store, key)).toMatchObject({ ok: true })
     }
     expect(await readRegisteredSigningKeys(store)).toMatchObject([
       { verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at },
@@ -87,39 +87,45 @@ describe('registering a signing key', () => {
 
   it('accepts a replacement key only with a rotation statement signed by the previous key', async () => {
     const store = createMemoryStore()
-    const [old, next, foreign] = [newKey(), newKey(), newKey()]
-    await adopt(store, old)
-    expect(await adopt(store, next)).toMatchObject({ ok: false, problem: 'other-key', current: { vkey: old.verifier.vkey } })
-    for (const bad of ['', 'nonsense', signStatement(foreign, next), signStatement(old, foreign), signStatement(next, old)]) {
-      expect(await adopt(store, next, bad)).toMatchObject({ ok: false, problem: 'bad-statement' })
+    const [oldKey, newKey, unrelatedKey] = [generateKey(), generateKey(), generateKey()]
+    await registerKey(store, oldKey)
+    expect(await registerKey(store, newKey)).toMatchObject({ ok: false, problem: 'other-key', current: { vkey: oldKey.verifier.vkey } })
+    for (const invalidStatement of [
+      '',
+      'nonsense',
+      signStatement(unrelatedKey, newKey),
+      signStatement(oldKey, unrelatedKey),
+      signStatement(newKey, oldKey),
+    ]) {
+      expect(await registerKey(store, newKey, invalidStatement)).toMatchObject({ ok: false, problem: 'bad-statement' })
     }
     expect(await readRegisteredSigningKeys(store)).toHaveLength(1)
 
-    expect(await adopt(store, next, signStatement(old, next))).toMatchObject({ ok: true })
+    expect(await registerKey(store, newKey, signStatement(oldKey, newKey))).toMatchObject({ ok: true })
     const [, second] = await readRegisteredSigningKeys(store)
-    const read = verifyRotation(second!.statement!, old.verifier)
-    expect(read.ok && read.to.vkey).toBe(next.verifier.vkey)
-    expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
+    const result = verifyRotation(second!.statement!, oldKey.verifier)
+    expect(result.ok && result.to.vkey).toBe(newKey.verifier.vkey)
+    expect(await registerKey(store, oldKey)).toMatchObject({ ok: false, problem: 'other-key' })
   })
 
   it('follows a chain of key rotations, even if the statements are out of order or some are unrelated', async () => {
     const store = createMemoryStore()
-    const [a, b, c, d] = [newKey(), newKey(), newKey(), newKey()]
-    await adopt(store, a)
+    const [a, b, c, d] = [generateKey(), generateKey(), generateKey(), generateKey()]
+    await registerKey(store, a)
     const statements = [signStatement(b, c), signStatement(d, a), signStatement(a, b)].join('')
-    expect(await adopt(store, c, statements)).toMatchObject({ ok: true })
+    expect(await registerKey(store, c, statements)).toMatchObject({ ok: true })
     expect((await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(
       [a, b, c].map(({ verifier }) => verifier.vkey),
     )
-    expect(await adopt(store, d, signStatement(c, a) + signStatement(a, b))).toMatchObject({ ok: false, problem: 'bad-statement' })
+    expect(await registerKey(store, d, signStatement(c, a) + signStatement(a, b))).toMatchObject({ ok: false, problem: 'bad-statement' })
   })
 
   it('records a key only once when many instances start concurrently', async () => {
     const store = createMemoryStore()
-    const [a, b] = [newKey(), newKey()]
-    await Promise.all(Array.from({ length: 5 }, () => adopt(store, a)))
-    const adopted = await Promise.all(Array.from({ length: 5 }, () => adopt(store, b, signStatement(a, b))))
-    expect(adopted.every(({ ok }) => ok)).toBe(true)
+    const [a, b] = [generateKey(), generateKey()]
+    await Promise.all(Array.from({ length: 5 }, () => registerKey(store, a)))
+    const results = await Promise.all(Array.from({ length: 5 }, () => registerKey(store, b, signStatement(a, b))))
+    expect(results.every(({ ok }) => ok)).toBe(true)
     expect(await readRegisteredSigningKeys(store)).toHaveLength(2)
   })
 })
@@ -136,22 +142,22 @@ describe('key file rotation', () => {
     }
     return rotated
   }
-  const keyIn = (file: string): NoteVerifier => {
-    const read = readKeyFile(file)
-    if (!read.ok) {
-      throw new Error(read.why)
+  const readVerifier = (file: string): NoteVerifier => {
+    const result = readKeyFile(file)
+    if (!result.ok) {
+      throw new Error(result.why)
     }
-    return createNoteVerifier(origin, createPublicKey(read.privateKey))
+    return createNoteVerifier(origin, createPublicKey(result.privateKey))
   }
 
   it('replaces the key, writes a rotation statement, and keeps the old key', async () => {
     const { file, first } = setUp()
     const rotated = await rotate(file)
-    expect(keyIn(file).vkey).toBe(rotated.to.vkey)
-    expect([rotated.from.vkey, keyIn(rotated.oldPrivateFile!).vkey]).toEqual([first.vkey, first.vkey])
+    expect(readVerifier(file).vkey).toBe(rotated.to.vkey)
+    expect([rotated.from.vkey, readVerifier(rotated.oldPrivateFile!).vkey]).toEqual([first.vkey, first.vkey])
     expect([statSync(file), statSync(rotated.oldPrivateFile!)].map(({ mode }) => mode & 0o777)).toEqual([0o600, 0o600])
-    const read = verifyRotation(readFileSync(getRotationFilePath(file), 'utf8'), first)
-    expect(read.ok && read.to.vkey).toBe(rotated.to.vkey)
+    const result = verifyRotation(readFileSync(getRotationFilePath(file), 'utf8'), first)
+    expect(result.ok && result.to.vkey).toBe(rotated.to.vkey)
     expect(createPublicKey(readFileSync(rotated.oldPublicFile)).equals(first.publicKey)).toBe(true)
   })
 
@@ -164,9 +170,11 @@ describe('key file rotation', () => {
   it('registers both new keys when the key is rotated twice between restarts', async () => {
     const { file, first } = setUp()
     const store = createMemoryStore()
-    await adopt(store, { verifier: first })
+    await registerKey(store, { verifier: first })
     const keys = [first, (await rotate(file)).to, (await rotate(file)).to]
-    expect(await adopt(store, { verifier: keyIn(file) }, readFileSync(getRotationFilePath(file), 'utf8'))).toMatchObject({ ok: true })
+    expect(await registerKey(store, { verifier: readVerifier(file) }, readFileSync(getRotationFilePath(file), 'utf8'))).toMatchObject({
+      ok: true,
+    })
     expect((await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(keys.map(({ vkey }) => vkey))
   })
 

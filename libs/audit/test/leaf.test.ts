@@ -53,8 +53,8 @@ describe("an event's Merkle leaf", () => {
 
   it('does not depend on key order or store position', () => {
     const reversed = Object.fromEntries(Object.entries(metadata).toReversed())
-    const elsewhere: RecordedEvent = { ...event, position: 9n, metadata: reversed }
-    expect(toMerkleLeaf(elsewhere)).toEqual(toMerkleLeaf(event))
+    const movedEvent: RecordedEvent = { ...event, position: 9n, metadata: reversed }
+    expect(toMerkleLeaf(movedEvent)).toEqual(toMerkleLeaf(event))
   })
 
   it.each([
@@ -76,11 +76,15 @@ describe("an event's Merkle leaf", () => {
     ['not base64', { salt: 'not base64!' }],
     ['base64 with stray bits', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
-  ])('uses an empty salt, and hashes all of the metadata, if the salt field is %s', (_, other) => {
-    const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
+  ])('uses an empty salt, and hashes all of the metadata, if the salt field is %s', (_, unsaltedMetadata) => {
+    const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: unsaltedMetadata })
     expect(salt).toBe('')
-    expect(JSON.parse(content).metadata).toEqual(other)
-    expect(JSON.parse(leaf)).toEqual({ v: 1, recordedAt: null, commitment: sha256(canonicalOf(other)).toString('base64') })
+    expect(JSON.parse(content).metadata).toEqual(unsaltedMetadata)
+    expect(JSON.parse(leaf)).toEqual({
+      v: 1,
+      recordedAt: null,
+      commitment: sha256(buildCanonicalContent(unsaltedMetadata)).toString('base64'),
+    })
   })
 
   it.each([[1_774_545_356_123], [null], [{}]])('has a null recording time if recordedAt is %s', (recordedAt) => {
@@ -96,12 +100,12 @@ describe("an event's Merkle leaf", () => {
 
   it('stays the same after the event is erased', () => {
     const { commitment } = JSON.parse(toMerkleLeaf(event).leaf)
-    const { salt: _, actor: __, ...kept } = metadata
-    const left = { ...kept, erasure: { id: erasureId, commitment } }
-    const erased: RecordedEvent = { ...event, id: randomUUID(), data: { from: 'erased:7' }, metadata: left }
+    const { salt: _, actor: __, ...remainingMetadata } = metadata
+    const erasedMetadata = { ...remainingMetadata, erasure: { id: erasureId, commitment } }
+    const erased: RecordedEvent = { ...event, id: randomUUID(), data: { from: 'erased:7' }, metadata: erasedMetadata }
     const { leaf, salt, content, erasure } = toMerkleLeaf(erased)
     expect({ leaf, salt, erasure }).toEqual({ leaf: toMerkleLeaf(event).leaf, salt: '', erasure: erasureId })
-    expect(JSON.parse(content)).toMatchObject({ id: erased.id, data: { from: 'erased:7' }, metadata: left })
+    expect(JSON.parse(content)).toMatchObject({ id: erased.id, data: { from: 'erased:7' }, metadata: erasedMetadata })
   })
 
   it.each([
@@ -111,22 +115,22 @@ describe("an event's Merkle leaf", () => {
     ['no commitment', { erasure: { id: erasureId } }, ''],
     ['a commitment of the wrong length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
     ['a null erasure field', { erasure: null }, ''],
-  ])('ignores the erasure marker if the event has %s', (_, odd, expected) => {
-    const found = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
-    expect(found).toMatchObject({ salt: expected })
-    expect(found).not.toHaveProperty('erasure')
-    const commitment = sha256(Buffer.from(expected, 'base64'), found.content).toString('base64')
-    expect(JSON.parse(found.leaf)).toMatchObject({ commitment })
+  ])('ignores the erasure marker if the event has %s', (_, overrides, expected) => {
+    const result = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...overrides } })
+    expect(result).toMatchObject({ salt: expected })
+    expect(result).not.toHaveProperty('erasure')
+    const commitment = sha256(Buffer.from(expected, 'base64'), result.content).toString('base64')
+    expect(JSON.parse(result.leaf)).toMatchObject({ commitment })
   })
 
   it('can be built when data and metadata are not objects', () => {
-    for (const odd of [null, 7, 'text', ['salt']]) {
-      const { salt, content } = toMerkleLeaf({ ...event, data: odd, metadata: odd } as unknown as RecordedEvent)
-      expect([salt, JSON.parse(content).metadata]).toEqual(['', odd])
+    for (const nonObject of [null, 7, 'text', ['salt']]) {
+      const { salt, content } = toMerkleLeaf({ ...event, data: nonObject, metadata: nonObject } as unknown as RecordedEvent)
+      expect([salt, JSON.parse(content).metadata]).toEqual(['', nonObject])
     }
   })
 })
 
-const canonicalOf = (metadata: object): string =>
+const buildCanonicalContent = (metadata: object): string =>
   '{"data":{"from":"alice","roomId":"r1","to":"bob"},"id":"6f8f57c4-6ad2-5b21-8f0a-1d1d3f2b9d11",' +
   `"metadata":${JSON.stringify(metadata)},"revision":3,"stream":"room-r1","type":"OwnerChanged"}`

@@ -3,15 +3,15 @@ import { describe, expect, it } from 'vitest'
 import { verifyNote, parseNoteVerifier, signNote, createNoteVerifier, type NoteVerifier } from '../src/index.js'
 
 /** Go's signer keys contain only the Ed25519 seed. The hex prefix turns the seed into a PKCS#8 key. */
-const privateKeyOf = (seed: Buffer): KeyObject =>
+const createKeyFromSeed = (seed: Buffer): KeyObject =>
   createPrivateKey({ key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), seed]), format: 'der', type: 'pkcs8' })
 
 const parseVerifier = (text: string): NoteVerifier => {
-  const read = parseNoteVerifier(text)
-  if (!read.ok) {
-    throw new Error(read.why)
+  const parsed = parseNoteVerifier(text)
+  if (!parsed.ok) {
+    throw new Error(parsed.why)
   }
-  return read.verifier
+  return parsed.verifier
 }
 
 // The example from the Go package golang.org/x/mod/sumdb/note.
@@ -29,31 +29,34 @@ const note = `${peter.text}\n${peter.line}`
 
 describe('the signed note implementation', () => {
   it('produces the same encoded public key and signature as the Go reference example', () => {
-    const privateKey = privateKeyOf(peter.seed)
+    const privateKey = createKeyFromSeed(peter.seed)
     expect(createNoteVerifier('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)
     expect(signNote(peter.text, { name: 'PeterNeumann', privateKey })).toBe(note)
   })
 
   it('verifies the note in the Go example', () => {
-    const opened = verifyNote(note, [parseVerifier(peter.vkey)])
-    expect(opened).toEqual({ ok: true, body: peter.text })
+    const result = verifyNote(note, [parseVerifier(peter.vkey)])
+    expect(result).toEqual({ ok: true, body: peter.text })
   })
 
   it('ignores a signature by an unknown key, even if it is only one byte long', () => {
-    const [key, one] = [Buffer.alloc(4, 7), Buffer.alloc(1)]
-    const line = (bytes: Buffer) => `\u2014 Other ${bytes.toString('base64')}\n`
-    expect(verifyNote(note + line(Buffer.concat([key, one])), [parseVerifier(peter.vkey)])).toEqual({ ok: true, body: peter.text })
-    expect(verifyNote(note + line(key), [parseVerifier(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
+    const [keyId, oneByteSignature] = [Buffer.alloc(4, 7), Buffer.alloc(1)]
+    const formatSignatureLine = (bytes: Buffer) => `\u2014 Other ${bytes.toString('base64')}\n`
+    expect(verifyNote(note + formatSignatureLine(Buffer.concat([keyId, oneByteSignature])), [parseVerifier(peter.vkey)])).toEqual({
+      ok: true,
+      body: peter.text,
+    })
+    expect(verifyNote(note + formatSignatureLine(keyId), [parseVerifier(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it('verifies a note with two signatures if one or both keys are trusted', () => {
-    const both = note + enoch.line
+    const cosignedNote = note + enoch.line
     for (const verifiers of [
       [parseVerifier(enoch.vkey)],
       [parseVerifier(peter.vkey)],
       [parseVerifier(peter.vkey), parseVerifier(enoch.vkey)],
     ]) {
-      expect(verifyNote(both, verifiers)).toEqual({ ok: true, body: peter.text })
+      expect(verifyNote(cosignedNote, verifiers)).toEqual({ ok: true, body: peter.text })
     }
   })
 
@@ -71,32 +74,32 @@ describe('a signed note', () => {
 
   it('fails verification if any byte is altered', () => {
     const bytes = Buffer.from(note)
-    const opened = [...bytes.keys()].filter((place) => {
+    const acceptedOffsets = [...bytes.keys()].filter((offset) => {
       const altered = Buffer.from(bytes)
-      altered[place]! += 1
+      altered[offset]! += 1
       return verifyNote(altered.toString(), [verifier]).ok
     })
-    expect(opened).toEqual([])
+    expect(acceptedOffsets).toEqual([])
   })
 
   it('fails verification if it is truncated anywhere', () => {
-    const opened = [...note].map((_, end) => verifyNote([...note].slice(0, end).join(''), [verifier]).ok)
-    expect(opened).not.toContain(true)
+    const results = [...note].map((_, end) => verifyNote([...note].slice(0, end).join(''), [verifier]).ok)
+    expect(results).not.toContain(true)
   })
 
   it('fails verification if no trusted key signed it', () => {
-    const other = createNoteVerifier('PeterNeumann', generateKeyPairSync('ed25519').publicKey)
-    expect(verifyNote(note, [other])).toEqual({ ok: false, problem: 'no-known-key' })
+    const otherVerifier = createNoteVerifier('PeterNeumann', generateKeyPairSync('ed25519').publicKey)
+    expect(verifyNote(note, [otherVerifier])).toEqual({ ok: false, problem: 'no-known-key' })
     expect(verifyNote(note, [])).toEqual({ ok: false, problem: 'no-known-key' })
   })
 
   it('fails verification if one trusted signature is invalid, even if another is valid', () => {
     const privateKey = generateKeyPairSync('ed25519').privateKey
-    const other = createNoteVerifier('other', createPublicKey(privateKey))
+    const otherVerifier = createNoteVerifier('other', createPublicKey(privateKey))
     const text = 'Something else.\n'
     const withBadSignature = signNote(text, { name: 'other', privateKey }) + peter.line
-    expect(verifyNote(withBadSignature, [other]).ok).toBe(true)
-    expect(verifyNote(withBadSignature, [other, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
+    expect(verifyNote(withBadSignature, [otherVerifier]).ok).toBe(true)
+    expect(verifyNote(withBadSignature, [otherVerifier, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
     expect(verifyNote(`${note}${peter.line.replace('x08go/ZJ', 'x08go/ZK')}`, [verifier])).toMatchObject({ problem: 'bad-signature' })
   })
 
@@ -125,7 +128,7 @@ describe('a signed note', () => {
     ['stray base64 bits', note.replace('JnAM=', 'JnAN=')],
     ['a Unicode space in a key name', `${note}\u2014 a\u00a0b AAAAAAA=\n`],
     ['too many signatures', note + peter.line.repeat(100)],
-    ['an oversized body', signNote(`${'x'.repeat(1_000_000)}\n`, { name: 'PeterNeumann', privateKey: privateKeyOf(peter.seed) })],
+    ['an oversized body', signNote(`${'x'.repeat(1_000_000)}\n`, { name: 'PeterNeumann', privateKey: createKeyFromSeed(peter.seed) })],
   ])('is malformed if it has %s', (_, text) => {
     expect(verifyNote(text, [verifier])).toEqual({ ok: false, problem: 'malformed' })
   })
@@ -138,6 +141,6 @@ describe('a signed note', () => {
     ['a name with a plus', 'text\n', 'a+b'],
     ['no name', 'text\n', ''],
   ])('cannot be created with %s', (_, text, name) => {
-    expect(() => signNote(text, { name, privateKey: privateKeyOf(peter.seed) })).toThrow(TypeError)
+    expect(() => signNote(text, { name, privateKey: createKeyFromSeed(peter.seed) })).toThrow(TypeError)
   })
 })

@@ -20,14 +20,14 @@ import { verifyConsistencyProof } from '../src/merkle/proofs.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-const audited = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', 'auditAccess', 'erasures']
-const others = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']
+const auditedStreams = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', 'auditAccess', 'erasures']
+const unauditedStreams = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']
 
 describe('the audit log', () => {
   it('adds only events from audited streams to the Merkle tree, in recording order', async () => {
     const store = await openTestStore()
     const auditLog = await startAuditLog(store)
-    const ids = await appendToStreams(store, ...audited, ...others, ...audited.toReversed(), ...others)
+    const ids = await appendToStreams(store, ...auditedStreams, ...unauditedStreams, ...auditedStreams.toReversed(), ...unauditedStreams)
     await expectCaughtUp(auditLog)
     const { size, root } = await computeExpectedRoot(store)
     expect([auditLog.status().size, auditLog.root(size)]).toEqual([size, root])
@@ -39,14 +39,14 @@ describe('the audit log', () => {
       3,
       4,
       5,
-      ...others.map(() => undefined),
+      ...unauditedStreams.map(() => undefined),
       6,
       7,
       8,
       9,
       10,
       11,
-      ...others.map(() => undefined),
+      ...unauditedStreams.map(() => undefined),
     ])
     expect((await computeExpectedLeafHashes(store)).every((hash, index) => hash.equals(auditLog.leafHash(index)))).toBe(true)
   })
@@ -114,7 +114,7 @@ describe('a reopened audit log', () => {
     expect(auditLog.messages).toEqual([])
   })
 
-  const alter = (file: string, sql: string): void => {
+  const executeSql = (file: string, sql: string): void => {
     const db = new DatabaseSync(file)
     db.exec(sql)
     db.close()
@@ -123,9 +123,9 @@ describe('a reopened audit log', () => {
     ['is missing', (file) => rmSync(file)],
     ['is not a database', (file) => writeFileSync(file, 'no database at all, but long enough to be taken for one\n'.repeat(99))],
     ['is truncated', (file) => truncateSync(file, 4096 * 2)],
-    ['has another format version', (file) => alter(file, 'PRAGMA user_version = 99')],
-    ['has an altered node', (file) => alter(file, 'UPDATE nodes SET hashes = zeroblob(4096) WHERE chunk = 1')],
-    ['has the wrong size', (file) => alter(file, 'UPDATE tree SET size = 299')],
+    ['has another format version', (file) => executeSql(file, 'PRAGMA user_version = 99')],
+    ['has an altered node', (file) => executeSql(file, 'UPDATE nodes SET hashes = zeroblob(4096) WHERE chunk = 1')],
+    ['has the wrong size', (file) => executeSql(file, 'UPDATE tree SET size = 299')],
   ])('is rebuilt with the same root hash if its file %s', async (_, damage) => {
     const { store, file } = await setUp()
     damage(file)
@@ -145,40 +145,40 @@ describe('a reopened audit log', () => {
   })
 
   it('has the correct root hash after any sequence of batches, stops, crashes, and rebuilds', async () => {
-    const step = fc.oneof(
+    const stepArbitrary = fc.oneof(
       {
         weight: 6,
         arbitrary: fc.record({
           kind: fc.constant('record' as const),
-          streams: fc.array(fc.constantFrom(...audited, ...others), { maxLength: 30 }),
+          streams: fc.array(fc.constantFrom(...auditedStreams, ...unauditedStreams), { maxLength: 30 }),
         }),
       },
       { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('stop' as const, 'kill' as const, 'rebuild' as const) }) },
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), fc.integer({ min: 1, max: 40 }), async (steps, batchSize) => {
+      fc.asyncProperty(fc.array(stepArbitrary, { maxLength: 12 }), fc.integer({ min: 1, max: 40 }), async (steps, batchSize) => {
         const store = createMemoryStore()
         let file = join(createTestDirectory(), 'audit.db')
         let auditLog = await openAuditLog({ store, file, streams, batchSize })
         await auditLog.start()
-        for (const one of steps) {
-          if (one.kind === 'record') {
-            await appendToStreams(store, ...one.streams)
-          } else if (one.kind === 'rebuild') {
+        for (const step of steps) {
+          if (step.kind === 'record') {
+            await appendToStreams(store, ...step.streams)
+          } else if (step.kind === 'rebuild') {
             await auditLog.rebuild()
           } else {
             // Simulate a crash by copying the files while the database is still open.
-            const left = join(createTestDirectory(), 'audit.db')
-            if (one.kind === 'kill') {
-              for (const end of ['', '-wal']) {
-                if (existsSync(file + end)) {
-                  copyFileSync(file + end, left + end)
+            const crashCopy = join(createTestDirectory(), 'audit.db')
+            if (step.kind === 'kill') {
+              for (const suffix of ['', '-wal']) {
+                if (existsSync(file + suffix)) {
+                  copyFileSync(file + suffix, crashCopy + suffix)
                 }
               }
             }
             await auditLog.stop()
-            if (one.kind === 'kill') {
-              file = left
+            if (step.kind === 'kill') {
+              file = crashCopy
             }
             auditLog = await openAuditLog({ store, file, streams, batchSize })
             await auditLog.start()

@@ -11,7 +11,7 @@ const sha256 = (...parts: readonly Uint8Array[]): Buffer => {
 }
 
 /** The RFC's k: the largest power of two smaller than n. */
-const largestBelow = (n: number): number => 2 ** (Math.ceil(Math.log2(n)) - 1)
+const largestPowerOfTwoBelow = (n: number): number => 2 ** (Math.ceil(Math.log2(n)) - 1)
 
 /** The RFC's Merkle tree hash, MTH(D[n]). */
 export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
@@ -22,7 +22,7 @@ export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
   if (n === 1) {
     return sha256(Buffer.of(0), leaves[0]!)
   }
-  const k = largestBelow(n)
+  const k = largestPowerOfTwoBelow(n)
   return sha256(Buffer.of(1), referenceTreeHash(leaves.slice(0, k)), referenceTreeHash(leaves.slice(k)))
 }
 
@@ -32,7 +32,7 @@ export const referenceInclusionProof = (m: number, leaves: readonly Uint8Array[]
   if (n === 1) {
     return []
   }
-  const k = largestBelow(n)
+  const k = largestPowerOfTwoBelow(n)
   return m < k
     ? [...referenceInclusionProof(m, leaves.slice(0, k)), referenceTreeHash(leaves.slice(k))]
     : [...referenceInclusionProof(m - k, leaves.slice(k)), referenceTreeHash(leaves.slice(0, k))]
@@ -42,13 +42,13 @@ export const referenceInclusionProof = (m: number, leaves: readonly Uint8Array[]
 export const referenceConsistencyProof = (m: number, leaves: readonly Uint8Array[]): Buffer[] => subProof(m, leaves, true)
 
 /** The RFC's SUBPROOF(m, D[n], b). */
-const subProof = (m: number, leaves: readonly Uint8Array[], whole: boolean): Buffer[] => {
+const subProof = (m: number, leaves: readonly Uint8Array[], isCompleteSubtree: boolean): Buffer[] => {
   const n = leaves.length
   if (m === n) {
-    return whole ? [] : [referenceTreeHash(leaves)]
+    return isCompleteSubtree ? [] : [referenceTreeHash(leaves)]
   }
-  const k = largestBelow(n)
+  const k = largestPowerOfTwoBelow(n)
   return m <= k
-    ? [...subProof(m, leaves.slice(0, k), whole), referenceTreeHash(leaves.slice(k))]
+    ? [...subProof(m, leaves.slice(0, k), isCompleteSubtree), referenceTreeHash(leaves.slice(k))]
     : [...subProof(m - k, leaves.slice(k), false), referenceTreeHash(leaves.slice(0, k))]
 }

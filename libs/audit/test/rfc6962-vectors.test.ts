@@ -5,8 +5,8 @@ import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 // The Certificate Transparency project's test vectors, which are the standard check for RFC 6962 implementations.
-const leaves = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'].map((hex) =>
-  Buffer.from(hex, 'hex'),
+const leaves = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'].map((toHex) =>
+  Buffer.from(toHex, 'hex'),
 )
 const roots = [
   'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855',
@@ -26,22 +26,22 @@ const d = 'bc1a0643b12e4d2d7c77918f44e0f4f79a838b6cf9ec5b5c283e1f4d88599e6b'
 const e = 'ca854ea128ed050b41b35ffc1b87b8eb2bde461e9e3b5596ece6b9d5975a0ae0'
 const f = '0ebc5d3437fbe2db158b9f126a1d118e308181031d0a949f8dededebc558ef6a'
 
-const inclusions = [
+const inclusionVectors = [
   { index: 0, size: 1, path: [] },
   { index: 0, size: 8, path: [a, b, c] },
   { index: 5, size: 8, path: [d, e, roots[4]] },
   { index: 2, size: 3, path: [roots[2]] },
   { index: 1, size: 5, path: [roots[1], b, d] },
 ]
-const consistencies = [
+const consistencyVectors = [
   { from: 1, to: 1, path: [] },
   { from: 1, to: 8, path: [a, b, c] },
   { from: 6, to: 8, path: [f, e, roots[4]] },
   { from: 2, to: 5, path: [b, d] },
 ]
 
-const hex = (hashes: readonly Buffer[]): string[] => hashes.map((hash) => hash.toString('hex'))
-const root = (size: number): Buffer => Buffer.from(roots[size]!, 'hex')
+const toHex = (hashes: readonly Buffer[]): string[] => hashes.map((hash) => hash.toString('hex'))
+const getExpectedRoot = (size: number): Buffer => Buffer.from(roots[size]!, 'hex')
 
 describe('the Certificate Transparency test vectors', () => {
   const { readNode } = buildTree(leaves)
@@ -51,15 +51,15 @@ describe('the Certificate Transparency test vectors', () => {
     expect(buildTree(leaves.slice(0, size)).tree.root().toString('hex')).toBe(expected)
   })
 
-  it.each(inclusions)('match the inclusion proof for leaf $index at size $size', ({ index, size, path }) => {
+  it.each(inclusionVectors)('match the inclusion proof for leaf $index at size $size', ({ index, size, path }) => {
     const proof = buildInclusionProof(index, size, readNode)
-    expect(hex(proof)).toEqual(path)
-    expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof, root: root(size) })).toBe(true)
+    expect(toHex(proof)).toEqual(path)
+    expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof, root: getExpectedRoot(size) })).toBe(true)
   })
 
-  it.each(consistencies)('match the consistency proof from size $from to size $to', ({ from, to, path }) => {
+  it.each(consistencyVectors)('match the consistency proof from size $from to size $to', ({ from, to, path }) => {
     const proof = buildConsistencyProof(from, to, readNode)
-    expect(hex(proof)).toEqual(path)
-    expect(verifyConsistencyProof({ from, to, fromRoot: root(from), toRoot: root(to), proof })).toBe(true)
+    expect(toHex(proof)).toEqual(path)
+    expect(verifyConsistencyProof({ from, to, fromRoot: getExpectedRoot(from), toRoot: getExpectedRoot(to), proof })).toBe(true)
   })
 })

@@ -26,13 +26,13 @@ describe('checkpoint storage in a directory', () => {
   })
 
   it('reports the path and error code if the directory cannot be used', async () => {
-    const above = createTestDirectory()
-    writeFileSync(join(above, 'file'), '')
-    const sink = openCheckpointSink(join(above, 'file', 'sink'))
+    const parentDirectory = createTestDirectory()
+    writeFileSync(join(parentDirectory, 'file'), '')
+    const sink = openCheckpointSink(join(parentDirectory, 'file', 'sink'))
     await expect(sink.latest(false)).rejects.toThrow(/file.sink cannot be read \(ENOTDIR\)/)
     await expect(sink.put(1, 'note')).rejects.toThrow(/file.sink cannot be written \((ENOTDIR|EEXIST)\)/)
-    mkdirSync(join(above, 'sink', 'latest.txt'), { recursive: true })
-    await expect(openCheckpointSink(join(above, 'sink')).latest(true)).rejects.toThrow(/EISDIR/)
+    mkdirSync(join(parentDirectory, 'sink', 'latest.txt'), { recursive: true })
+    await expect(openCheckpointSink(join(parentDirectory, 'sink')).latest(true)).rejects.toThrow(/EISDIR/)
   })
 })
 
@@ -50,7 +50,7 @@ describe('checkpoint storage over HTTPS', () => {
   })
   afterEach(async () => {
     server?.closeAllConnections()
-    await new Promise((closed) => (server ? server.close(closed) : closed(undefined)))
+    await new Promise((resolve) => (server ? server.close(resolve) : resolve(undefined)))
     server = undefined
   })
   const startSink = async (listener: RequestListener) => {
@@ -60,16 +60,16 @@ describe('checkpoint storage over HTTPS', () => {
   }
 
   it('stores checkpoints and returns the latest checkpoint', async () => {
-    const place = await startHttpsTestSink()
-    setDefaultCACertificates([...defaultCertificates, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
+    const sinkServer = await startHttpsTestSink()
+    setDefaultCACertificates([...defaultCertificates, readFileSync(sinkServer.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
     try {
-      const sink = openCheckpointSink(place.env['AUDIT_CHECKPOINT_SINK']!)
+      const sink = openCheckpointSink(sinkServer.env['AUDIT_CHECKPOINT_SINK']!)
       expect(await sink.latest(true)).toBeUndefined()
       await sink.put(3, 'note 3\n')
-      expect([await sink.latest(true), [...place.held.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])
+      expect([await sink.latest(true), [...sinkServer.held.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])
     } finally {
       setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
-      await place.close()
+      await sinkServer.close()
     }
   })
 
@@ -78,22 +78,22 @@ describe('checkpoint storage over HTTPS', () => {
     ['redirects', (_, response) => void response.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /responded with 302/],
     ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
     ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
-  ])('fails if the server %s, and does not reveal the password or query string', async (_, listener, says) => {
+  ])('fails if the server %s, and does not reveal the password or query string', async (_, listener, expectedMessage) => {
     const sink = await startSink(listener)
-    for (const asked of [sink.latest(true), sink.put(1, 'note')]) {
-      const error = await asked.then(
+    for (const request of [sink.latest(true), sink.put(1, 'note')]) {
+      const error = await request.then(
         () => undefined,
         (thrown: Error) => thrown,
       )
-      expect(error?.message).toMatch(says)
+      expect(error?.message).toMatch(expectedMessage)
       expect(`${error?.message} ${sink.name}`).not.toContain('secret')
     }
   })
 
   it('stops reading an endless response', async () => {
     const sink = await startSink((_, response) => {
-      const more = (): void => void (response.write('x'.repeat(10_000)) ? setImmediate(more) : response.once('drain', more))
-      more()
+      const writeMore = (): void => void (response.write('x'.repeat(10_000)) ? setImmediate(writeMore) : response.once('drain', writeMore))
+      writeMore()
     })
     await expect(sink.latest(true)).rejects.toThrow(/too large to be a checkpoint/)
   })

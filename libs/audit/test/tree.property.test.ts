@@ -7,7 +7,7 @@ import * as reference from './reference-tree.js'
 import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
-const leafNames = (count: number): Buffer[] => Array.from({ length: count }, (_, n) => Buffer.from(`leaf ${n}`))
+const buildLeaves = (count: number): Buffer[] => Array.from({ length: count }, (_, n) => Buffer.from(`leaf ${n}`))
 const leaves = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 200 })
 
 /** Generates the leaves of a tree, along with a leaf index and a prefix size. */
@@ -17,29 +17,31 @@ const trees = leaves.chain((leaves) =>
 
 describe('the incremental Merkle tree', () => {
   it('matches the reference implementation for every tree size up to 300', () => {
-    const all = leafNames(300)
-    const { readNode, nodes } = buildTree(all)
-    const again = createIncrementalTree()
-    expect(again.root()).toEqual(emptyRoot)
-    all.forEach((leaf, n) => {
-      again.append(hashLeaf(leaf))
-      const root = reference.referenceTreeHash(all.slice(0, n + 1))
-      expect([again.root(), computeRoot(n + 1, readNode)]).toEqual([root, root])
+    const allLeaves = buildLeaves(300)
+    const { readNode, nodes } = buildTree(allLeaves)
+    const tree = createIncrementalTree()
+    expect(tree.root()).toEqual(emptyRoot)
+    allLeaves.forEach((leaf, n) => {
+      tree.append(hashLeaf(leaf))
+      const root = reference.referenceTreeHash(allLeaves.slice(0, n + 1))
+      expect([tree.root(), computeRoot(n + 1, readNode)]).toEqual([root, root])
     })
     expect(nodes.length).toBe(countStoredNodes(300))
     for (let level = 0; 2 ** level <= 300; level += 1) {
       for (let n = 0; (n + 1) * 2 ** level <= 300; n += 1) {
-        expect(nodes[getStoredNodeIndex(level, n)]).toEqual(reference.referenceTreeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
+        expect(nodes[getStoredNodeIndex(level, n)]).toEqual(
+          reference.referenceTreeHash(allLeaves.slice(n * 2 ** level, (n + 1) * 2 ** level)),
+        )
       }
     }
   })
 
   it('has the same root hash as the reference implementation for large random trees', () => {
-    const all = leafNames(6000)
-    const { readNode } = buildTree(all)
+    const allLeaves = buildLeaves(6000)
+    const { readNode } = buildTree(allLeaves)
     fc.assert(
-      fc.property(fc.integer({ min: 301, max: all.length }), (size) => {
-        expect(computeRoot(size, readNode)).toEqual(reference.referenceTreeHash(all.slice(0, size)))
+      fc.property(fc.integer({ min: 301, max: allLeaves.length }), (size) => {
+        expect(computeRoot(size, readNode)).toEqual(reference.referenceTreeHash(allLeaves.slice(0, size)))
       }),
       { numRuns: 10 },
     )
@@ -51,9 +53,9 @@ describe('the incremental Merkle tree', () => {
         const stored = buildTree(before)
         const restarted = createIncrementalTree(before.length, stored.readNode)
         const nodes = [...stored.nodes, ...after.flatMap((leaf) => restarted.append(hashLeaf(leaf)))]
-        const whole = buildTree([...before, ...after])
-        expect(nodes).toEqual(whole.nodes)
-        expect([restarted.size(), restarted.root()]).toEqual([whole.tree.size(), whole.tree.root()])
+        const fullTree = buildTree([...before, ...after])
+        expect(nodes).toEqual(fullTree.nodes)
+        expect([restarted.size(), restarted.root()]).toEqual([fullTree.tree.size(), fullTree.tree.root()])
       }),
     )
   })
@@ -67,18 +69,18 @@ describe('the incremental Merkle tree', () => {
 
 describe('Merkle proofs', () => {
   it('are valid and match the reference implementation for all trees of up to 40 leaves', () => {
-    const all = leafNames(40)
-    const { readNode } = buildTree(all)
-    for (let size = 1; size <= all.length; size += 1) {
-      const within = all.slice(0, size)
-      const root = reference.referenceTreeHash(within)
+    const allLeaves = buildLeaves(40)
+    const { readNode } = buildTree(allLeaves)
+    for (let size = 1; size <= allLeaves.length; size += 1) {
+      const treeLeaves = allLeaves.slice(0, size)
+      const root = reference.referenceTreeHash(treeLeaves)
       for (let n = 0; n < size; n += 1) {
         const path = buildInclusionProof(n, size, readNode)
-        expect(path).toEqual(reference.referenceInclusionProof(n, within))
-        expect(verifyInclusion({ index: n, size, leafHash: hashLeaf(all[n]!), proof: path, root })).toBe(true)
+        expect(path).toEqual(reference.referenceInclusionProof(n, treeLeaves))
+        expect(verifyInclusion({ index: n, size, leafHash: hashLeaf(allLeaves[n]!), proof: path, root })).toBe(true)
         const from = n + 1
         const proof = buildConsistencyProof(from, size, readNode)
-        expect(proof).toEqual(from === size ? [] : reference.referenceConsistencyProof(from, within))
+        expect(proof).toEqual(from === size ? [] : reference.referenceConsistencyProof(from, treeLeaves))
         expect(verifyConsistencyProof({ from, to: size, fromRoot: computeRoot(from, readNode), toRoot: root, proof })).toBe(true)
       }
     }
@@ -103,7 +105,7 @@ describe('Merkle proofs', () => {
   })
 
   it('treat the empty tree as a prefix of every tree', () => {
-    const { readNode, tree } = buildTree(leafNames(5))
+    const { readNode, tree } = buildTree(buildLeaves(5))
     expect(buildConsistencyProof(0, 5, readNode)).toEqual([])
     const claim = { from: 0, to: 5, fromRoot: emptyRoot, toRoot: tree.root(), proof: [] }
     expect(verifyConsistencyProof(claim)).toBe(true)
@@ -121,7 +123,7 @@ describe('Merkle proofs', () => {
     [0, Number.NaN],
     [2 ** 53, 2 ** 54],
   ])('cannot be built for leaf %d in a tree of size %d', (index, size) => {
-    const { readNode } = buildTree(leafNames(5))
+    const { readNode } = buildTree(buildLeaves(5))
     expect(() => buildInclusionProof(index, size, readNode)).toThrow(RangeError)
     expect(verifyInclusion({ index, size, leafHash: emptyRoot, proof: [], root: emptyRoot })).toBe(false)
   })
@@ -132,7 +134,7 @@ describe('Merkle proofs', () => {
     [1.5, 5],
     [1, Number.POSITIVE_INFINITY],
   ])('cannot be built from size %d to size %d', (from, to) => {
-    const { readNode } = buildTree(leafNames(5))
+    const { readNode } = buildTree(buildLeaves(5))
     expect(() => buildConsistencyProof(from, to, readNode)).toThrow(RangeError)
     expect(verifyConsistencyProof({ from, to, fromRoot: emptyRoot, toRoot: emptyRoot, proof: [] })).toBe(false)
   })

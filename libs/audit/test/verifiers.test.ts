@@ -4,30 +4,30 @@ import { parseNoteVerifier, signNote, verifyNote, createNoteVerifier } from '../
 
 // The example from the Go package golang.org/x/mod/sumdb/note.
 const vkey = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'
-const pem = (key: KeyObject): string => key.export({ format: 'pem', type: key.type === 'private' ? 'pkcs8' : 'spki' }).toString()
+const toPem = (key: KeyObject): string => key.export({ format: 'pem', type: key.type === 'private' ? 'pkcs8' : 'spki' }).toString()
 
 describe('a public key in the one-line signed note format', () => {
   it('round-trips the published example', () => {
-    const read = parseNoteVerifier(`${vkey}\n`)
-    expect(read).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
-    expect(read.ok && createNoteVerifier('PeterNeumann', read.verifier.publicKey).vkey).toBe(vkey)
+    const parsed = parseNoteVerifier(`${vkey}\n`)
+    expect(parsed).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
+    expect(parsed.ok && createNoteVerifier('PeterNeumann', parsed.verifier.publicKey).vkey).toBe(vkey)
   })
 
   it('is rejected if it is truncated or any byte is altered', () => {
-    const manglings: string[] = []
+    const corruptedKeys: string[] = []
     for (let start = 0; start < vkey.length; start += 1) {
       for (let end = start + 1; end <= vkey.length; end += 1) {
         if (end - start < vkey.length) {
-          manglings.push(vkey.slice(start, end))
+          corruptedKeys.push(vkey.slice(start, end))
         }
       }
     }
-    for (const place of Buffer.from(vkey).keys()) {
+    for (const offset of Buffer.from(vkey).keys()) {
       const altered = Buffer.from(vkey)
-      altered[place]! += 1
-      manglings.push(altered.toString())
+      altered[offset]! += 1
+      corruptedKeys.push(altered.toString())
     }
-    expect(manglings.filter((text) => parseNoteVerifier(text).ok)).toEqual([])
+    expect(corruptedKeys.filter((text) => parseNoteVerifier(text).ok)).toEqual([])
   })
 
   it.each([
@@ -51,22 +51,22 @@ describe('a PEM public key', () => {
 
   it('produces the same key as the one-line format when a key name is provided', () => {
     const name = 'room-ledger.example/1'
-    const read = parseNoteVerifier(pem(publicKey), name)
-    expect(read).toMatchObject({ ok: true, verifier: { vkey: createNoteVerifier(name, publicKey).vkey } })
-    const note = signNote('text\n', { name, privateKey: createPrivateKey(pem(privateKey)) })
-    expect(read.ok && verifyNote(note, [read.verifier]).ok).toBe(true)
+    const parsed = parseNoteVerifier(toPem(publicKey), name)
+    expect(parsed).toMatchObject({ ok: true, verifier: { vkey: createNoteVerifier(name, publicKey).vkey } })
+    const note = signNote('text\n', { name, privateKey: createPrivateKey(toPem(privateKey)) })
+    expect(parsed.ok && verifyNote(note, [parsed.verifier]).ok).toBe(true)
   })
 
   it.each([
-    ['a missing name', pem(publicKey), undefined, /no name/],
-    ['an invalid name', pem(publicKey), 'a b', /is not a valid key name/],
-    ['a private key', pem(privateKey), 'k', /private key; provide the public key/],
-    ['a key of another type', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
-    ['a corrupt file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
+    ['a missing name', toPem(publicKey), undefined, /no name/],
+    ['an invalid name', toPem(publicKey), 'a b', /is not a valid key name/],
+    ['a private key', toPem(privateKey), 'k', /private key; provide the public key/],
+    ['a key of another type', toPem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
+    ['a corrupt file', toPem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
   ])('is rejected when given %s, and the error does not include the key', (_, text, name, why) => {
-    const read = parseNoteVerifier(text, name)
-    expect(read).toEqual({ ok: false, why: expect.stringMatching(why) })
-    expect(JSON.stringify(read)).not.toContain(text.split('\n')[1])
+    const parsed = parseNoteVerifier(text, name)
+    expect(parsed).toEqual({ ok: false, why: expect.stringMatching(why) })
+    expect(JSON.stringify(parsed)).not.toContain(text.split('\n')[1])
   })
 
   it('must be an Ed25519 public key', () => {

@@ -6,15 +6,15 @@ import { createFeed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 
 const types = ['OwnerChanged', 'RoomUpdated', 'RoomCreated']
-const timeOf = (n: number): string => new Date(1_774_546_156_000 + n).toISOString()
-const written = (type: string, n: number) => {
+const getRecordingTime = (n: number): string => new Date(1_774_546_156_000 + n).toISOString()
+const buildTimedEvent = (type: string, n: number) => {
   const event = buildEvent(type)
-  return { ...event, metadata: { ...event.metadata, recordedAt: timeOf(n) } }
+  return { ...event, metadata: { ...event.metadata, recordedAt: getRecordingTime(n) } }
 }
 
 describe('the backlog count', () => {
   it('is exact for any cursor and filter, whether or not the events are buffered in memory', async () => {
-    const where = fc.record({
+    const readerArbitrary = fc.record({
       types: fc.option(fc.subarray(types, { minLength: 1 }), { nil: undefined }),
       at: fc.nat({ max: 40 }),
       room: fc.option(fc.nat({ max: 2 }), { nil: undefined }),
@@ -22,34 +22,39 @@ describe('the backlog count', () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.constantFrom(...types, 'Foreign'), { maxLength: 40 }),
-        fc.array(where, { maxLength: 6 }),
+        fc.array(readerArbitrary, { maxLength: 6 }),
         fc.nat({ max: 40 }),
         fc.integer({ min: 1, max: 12 }),
-        async (log, readers, before, maxEntries) => {
+        async (log, readers, initialCount, maxEntries) => {
           const store = createMemoryStore()
           const feed = createFeed({ store, maxEntries })
           const append = async (from: number, to: number) => {
             for (const [n, type] of log.slice(from, to).entries()) {
-              await appendEvents(store, `room-${n % 2}`, written(type, from + n))
+              await appendEvents(store, `room-${n % 2}`, buildTimedEvent(type, from + n))
             }
           }
-          await append(0, before)
+          await append(0, initialCount)
           // The first count starts the buffer, so some or all of the later events are buffered.
           await feed.countBacklog([{ from: await locateOrThrow(feed, 'start'), types: undefined }], { events: 1_000, ms: 60_000 })
-          await append(before, log.length)
+          await append(initialCount, log.length)
           const positions = [-1n, ...(await Array.fromAsync(store.readAll())).map(({ position }) => position)]
-          const asked = readers.map(({ types: some, at, room }) => ({
+          const queries = readers.map(({ types: readerTypes, at, room }) => ({
             from: { position: positions[Math.min(at, log.length)]!, cursor: '' },
-            types: some,
+            types: readerTypes,
             roomId: room === undefined ? undefined : String(room),
           }))
-          const roomOf = (n: number): number => (n < before ? n : n - before) % 2
-          const expected = readers.map(({ types: some = roomEventTypes, at, room }) => {
-            const isWanted = (type: string, n: number): boolean => some.includes(type) && (room === undefined || room === roomOf(n))
-            const waiting = log.flatMap((type, n) => (n >= at && isWanted(type, n) ? [n] : []))
-            return { count: waiting.length, isAtLeast: false, oldest: waiting.length > 0 ? timeOf(waiting[0]!) : undefined }
+          const getRoomNumber = (n: number): number => (n < initialCount ? n : n - initialCount) % 2
+          const expected = readers.map(({ types: readerTypes = roomEventTypes, at, room }) => {
+            const isWanted = (type: string, n: number): boolean =>
+              readerTypes.includes(type) && (room === undefined || room === getRoomNumber(n))
+            const pendingIndexes = log.flatMap((type, n) => (n >= at && isWanted(type, n) ? [n] : []))
+            return {
+              count: pendingIndexes.length,
+              isAtLeast: false,
+              oldest: pendingIndexes.length > 0 ? getRecordingTime(pendingIndexes[0]!) : undefined,
+            }
           })
-          expect(await feed.countBacklog(asked, { events: 1_000, ms: 60_000 })).toEqual(expected)
+          expect(await feed.countBacklog(queries, { events: 1_000, ms: 60_000 })).toEqual(expected)
           feed.stop()
         },
       ),
@@ -62,26 +67,26 @@ describe('the backlog count', () => {
     const feed = createFeed({ store })
     await store.append(
       'room-a',
-      Array.from({ length: 12_000 }, (_, n) => written('OwnerChanged', n)),
+      Array.from({ length: 12_000 }, (_, n) => buildTimedEvent('OwnerChanged', n)),
       'any',
     )
     const positions = (await Array.fromAsync(store.readAll())).map(({ position }) => position)
-    const from = (index: number) => ({ position: positions[index]!, cursor: '' })
-    const answers = await feed.countBacklog(
+    const locationAt = (index: number) => ({ position: positions[index]!, cursor: '' })
+    const backlogs = await feed.countBacklog(
       [
         { from: { position: -1n, cursor: '' }, types: undefined },
-        { from: from(1_998), types: undefined },
-        { from: from(1_999), types: undefined },
-        { from: from(11_998), types: ['OwnerChanged'] },
-        { from: from(11_999), types: undefined },
+        { from: locationAt(1_998), types: undefined },
+        { from: locationAt(1_999), types: undefined },
+        { from: locationAt(11_998), types: ['OwnerChanged'] },
+        { from: locationAt(11_999), types: undefined },
       ],
       { events: 100_000, ms: 60_000 },
     )
-    expect(answers).toEqual([
-      { count: 10_000, isAtLeast: true, oldest: timeOf(0) },
-      { count: 10_000, isAtLeast: true, oldest: timeOf(1_999) },
-      { count: 10_000, isAtLeast: false, oldest: timeOf(2_000) },
-      { count: 1, isAtLeast: false, oldest: timeOf(11_999) },
+    expect(backlogs).toEqual([
+      { count: 10_000, isAtLeast: true, oldest: getRecordingTime(0) },
+      { count: 10_000, isAtLeast: true, oldest: getRecordingTime(1_999) },
+      { count: 10_000, isAtLeast: false, oldest: getRecordingTime(2_000) },
+      { count: 1, isAtLeast: false, oldest: getRecordingTime(11_999) },
       { count: 0, isAtLeast: false, oldest: undefined },
     ])
   })
@@ -92,12 +97,12 @@ describe('the backlog count', () => {
       store: { ...store, follow: ({ signal } = {}) => store.follow({ prefixes: ['nothing'], ...(signal && { signal }) }) },
     })
     const from = await locateOrThrow(feed, 'start')
-    await appendEvents(store, 'room-a', written('OwnerChanged', 1))
+    await appendEvents(store, 'room-a', buildTimedEvent('OwnerChanged', 1))
     expect(await feed.countBacklog([{ from, types: undefined }], { events: 10, ms: 60_000 })).toMatchObject([{ count: 1 }])
-    await appendEvents(store, 'room-a', written('OwnerChanged', 2))
+    await appendEvents(store, 'room-a', buildTimedEvent('OwnerChanged', 2))
     const { place } = await feed.readPage({ from, filter: {}, limit: 1, waitMs: 0, signal: new AbortController().signal })
     expect(await feed.countBacklog([{ from: place, types: undefined }], { events: 10, ms: 60_000 })).toMatchObject([
-      { count: 1, oldest: timeOf(2) },
+      { count: 1, oldest: getRecordingTime(2) },
     ])
     feed.stop()
   })
@@ -107,12 +112,18 @@ describe('the backlog count', () => {
     const feed = createFeed({ store })
     await store.append(
       'room-a',
-      Array.from({ length: 500 }, (_, n) => written(n < 400 ? 'RoomUpdated' : 'OwnerChanged', n)),
+      Array.from({ length: 500 }, (_, n) => buildTimedEvent(n < 400 ? 'RoomUpdated' : 'OwnerChanged', n)),
       'any',
     )
-    const [rare] = await feed.countBacklog([{ from: { position: -1n, cursor: '' }, types: ['OwnerChanged'] }], { events: 300, ms: 60_000 })
-    expect(rare).toEqual({ count: 0, isAtLeast: true, oldest: undefined })
-    const [late] = await feed.countBacklog([{ from: { position: -1n, cursor: '' }, types: undefined }], { events: 1_000, ms: 0 })
-    expect(late).toEqual({ count: 100, isAtLeast: true, oldest: timeOf(0) })
+    const [eventLimitedBacklog] = await feed.countBacklog([{ from: { position: -1n, cursor: '' }, types: ['OwnerChanged'] }], {
+      events: 300,
+      ms: 60_000,
+    })
+    expect(eventLimitedBacklog).toEqual({ count: 0, isAtLeast: true, oldest: undefined })
+    const [timeLimitedBacklog] = await feed.countBacklog([{ from: { position: -1n, cursor: '' }, types: undefined }], {
+      events: 1_000,
+      ms: 0,
+    })
+    expect(timeLimitedBacklog).toEqual({ count: 100, isAtLeast: true, oldest: getRecordingTime(0) })
   })
 })

@@ -10,24 +10,24 @@ const name = 'reader-of-all'
 const types = ['OwnerChanged', 'RoomUpdated']
 
 /** Simulates another process's connection to the store, where each call has its own delay. */
-const slow = (store: EventStore, pauses: readonly number[]): EventStore => {
-  let turn = 0
+const withDelays = (store: EventStore, delays: readonly number[]): EventStore => {
+  let callCount = 0
   const pause = async (): Promise<void> => {
-    for (let rest = pauses[turn++ % pauses.length]!; rest > 0; rest -= 1) {
+    for (let remainingTicks = delays[callCount++ % delays.length]!; remainingTicks > 0; remainingTicks -= 1) {
       await new Promise((resolve) => setImmediate(resolve))
     }
   }
   return {
     ...store,
-    append: async (...what) => {
+    append: async (...args) => {
       await pause()
-      const written = await store.append(...what)
+      const result = await store.append(...args)
       await pause()
-      return written
+      return result
     },
-    async *readStream(...what) {
+    async *readStream(...args) {
       await pause()
-      yield* store.readStream(...what)
+      yield* store.readStream(...args)
     },
   }
 }
@@ -36,21 +36,21 @@ interface Instance {
   readonly feed: Feed
   readonly consumers: ConsumerStore
 }
-const open = (store: EventStore): Instance => {
+const openInstance = (store: EventStore): Instance => {
   const feed = createFeed({ store, maxEntries: 4 })
   return { feed, consumers: createConsumerStore({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' }) }
 }
 
 type Page = readonly ReceivedSseEvent['data'][]
-interface Answer {
+interface PageResponse {
   readonly events: Page
   readonly cursor: string
 }
 
 /** Simulates one request for the consumer's events. */
-const read = async ({ feed, consumers }: Instance, limit: number): Promise<Answer> => {
-  const found = (await consumers.find(name))!
-  const from = await locateOrThrow(feed, found.progress.acked)
+const readConsumerPage = async ({ feed, consumers }: Instance, limit: number): Promise<PageResponse> => {
+  const consumer = (await consumers.find(name))!
+  const from = await locateOrThrow(feed, consumer.progress.acked)
   const page = await feed.readPage({ from, filter: { types }, limit, waitMs: 0, signal: new AbortController().signal })
   expect(await consumers.markDelivered(name, page.place)).toMatchObject({ ok: true })
   return { events: page.events.map((text) => JSON.parse(text) as Page[number]), cursor: page.place.cursor }
@@ -67,84 +67,93 @@ const action = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('restart' as const), instance }) },
 )
 /** The actions in each inner array run concurrently. */
-const story = fc.array(fc.array(action, { minLength: 1, maxLength: 4 }), { maxLength: 25 })
+const scenario = fc.array(fc.array(action, { minLength: 1, maxLength: 4 }), { maxLength: 25 })
 
 describe('a named consumer', () => {
   it('receives every event in order despite concurrent readers, write conflicts, and restarts', async () => {
     await fc.assert(
-      fc.asyncProperty(story, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (what, pauses) => {
+      fc.asyncProperty(scenario, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (rounds, delays) => {
         const store = createMemoryStore()
-        const stores = [slow(store, pauses), slow(store, pauses.toReversed())]
-        const instances = stores.map(open)
+        const stores = [withDelays(store, delays), withDelays(store, delays.toReversed())]
+        const instances = stores.map(openInstance)
         await instances[0]!.consumers.register({ name, from: 'start', cursor: 'start', types, createdBy: 'me' })
 
-        const wanted: string[] = []
-        const received = new Set<string>()
-        const last: (Answer | undefined)[] = []
-        const verdicts: string[] = []
-        const take = ({ events }: Answer): void => {
-          const first = events.length > 0 ? wanted.indexOf(events[0]!.id) : 0
-          expect(events.map(({ id }) => id)).toEqual(wanted.slice(first, first + events.length))
+        const expectedIds: string[] = []
+        const receivedIds = new Set<string>()
+        const lastResponses: (PageResponse | undefined)[] = []
+        const ackOutcomes: string[] = []
+        const checkAndRecordPage = ({ events }: PageResponse): void => {
+          const startIndex = events.length > 0 ? expectedIds.indexOf(events[0]!.id) : 0
+          expect(events.map(({ id }) => id)).toEqual(expectedIds.slice(startIndex, startIndex + events.length))
           // Every event before this page was acknowledged, so some reader must have received it.
-          for (const id of wanted.slice(0, first)) {
-            expect(received).toContain(id)
+          for (const id of expectedIds.slice(0, startIndex)) {
+            expect(receivedIds).toContain(id)
           }
           for (const { id } of events) {
-            received.add(id)
+            receivedIds.add(id)
           }
         }
-        const happen = async (one: (typeof what)[number][number], seen: readonly (Answer | undefined)[]): Promise<void> => {
-          if (one.do === 'write') {
-            const event = buildEvent(one.type)
-            if (types.includes(one.type)) {
-              wanted.push(event.id)
+        const runStep = async (
+          step: (typeof rounds)[number][number],
+          previousResponses: readonly (PageResponse | undefined)[],
+        ): Promise<void> => {
+          if (step.do === 'write') {
+            const event = buildEvent(step.type)
+            if (types.includes(step.type)) {
+              expectedIds.push(event.id)
             }
             await appendEvents(store, 'room-a', event)
-          } else if (one.do === 'read') {
-            const answer = await read(instances[one.instance]!, one.limit)
-            take(answer)
-            last[one.reader] = answer
-          } else if (one.do === 'read in vain') {
-            await read(instances[one.instance]!, one.limit)
-          } else if (one.do === 'restart') {
-            instances[one.instance]!.feed.stop()
-            instances[one.instance] = open(stores[one.instance]!)
+          } else if (step.do === 'read') {
+            const response = await readConsumerPage(instances[step.instance]!, step.limit)
+            checkAndRecordPage(response)
+            lastResponses[step.reader] = response
+          } else if (step.do === 'read in vain') {
+            await readConsumerPage(instances[step.instance]!, step.limit)
+          } else if (step.do === 'restart') {
+            instances[step.instance]!.feed.stop()
+            instances[step.instance] = openInstance(stores[step.instance]!)
           } else {
-            const page = seen[one.reader]
+            const page = previousResponses[step.reader]
             if (!page) {
               return
             }
-            const cursor = page.events[one.which]?.cursor ?? page.cursor
-            const { feed, consumers } = instances[one.instance]!
-            const moved = await consumers.acknowledge(name, await locateOrThrow(feed, cursor))
-            verdicts.push(moved.ok ? 'done' : moved.problem)
+            const cursor = page.events[step.which]?.cursor ?? page.cursor
+            const { feed, consumers } = instances[step.instance]!
+            const ackResult = await consumers.acknowledge(name, await locateOrThrow(feed, cursor))
+            ackOutcomes.push(ackResult.ok ? 'done' : ackResult.problem)
           }
         }
-        for (const together of what) {
-          const seen = [...last]
-          await Promise.all(together.map((one) => happen(one, seen)))
+        for (const round of rounds) {
+          const previousResponses = [...lastResponses]
+          await Promise.all(round.map((step) => runStep(step, previousResponses)))
         }
 
-        for (const fresh = open(store); ;) {
-          const answer = await read(fresh, 3)
-          take(answer)
-          expect(await fresh.consumers.acknowledge(name, await locateOrThrow(fresh.feed, answer.cursor))).toMatchObject({ ok: true })
-          if (answer.events.length === 0) {
+        for (const freshInstance = openInstance(store); ;) {
+          const response = await readConsumerPage(freshInstance, 3)
+          checkAndRecordPage(response)
+          expect(await freshInstance.consumers.acknowledge(name, await locateOrThrow(freshInstance.feed, response.cursor))).toMatchObject({
+            ok: true,
+          })
+          if (response.events.length === 0) {
             break
           }
         }
-        expect(wanted.filter((id) => !received.has(id))).toEqual([])
-        // Readers acknowledge only delivered events, so an acknowledgment can fail only because the other reader got further.
-        expect(verdicts.filter((verdict) => verdict !== 'done' && verdict !== 'backwards')).toEqual([])
+        expect(expectedIds.filter((id) => !receivedIds.has(id))).toEqual([])
+        // Readers acknowledge only delivered events, so an acknowledgment can fail only because the other reader is ahead.
+        expect(ackOutcomes.filter((outcome) => outcome !== 'done' && outcome !== 'backwards')).toEqual([])
 
         let [acked, delivered] = [-1n, -1n]
         for await (const { data } of store.readStream(`feedConsumer-${name}`)) {
-          const to = {
+          const progress = {
             acked: await locateOrThrow(instances[0]!.feed, String(data['acked'])),
             delivered: await locateOrThrow(instances[0]!.feed, String(data['delivered'])),
           }
-          expect(to.acked.position >= acked && to.delivered.position >= delivered && to.acked.position <= to.delivered.position).toBe(true)
-          ;[acked, delivered] = [to.acked.position, to.delivered.position]
+          expect(
+            progress.acked.position >= acked &&
+              progress.delivered.position >= delivered &&
+              progress.acked.position <= progress.delivered.position,
+          ).toBe(true)
+          ;[acked, delivered] = [progress.acked.position, progress.delivered.position]
         }
         for (const { feed } of instances) {
           feed.stop()

@@ -10,8 +10,8 @@ const request = { name, from: 'start', cursor: 'start', types: undefined, create
 let store: EventStore
 let feed: Feed
 let consumers: ConsumerStore
-const openConsumers = (other: EventStore): ConsumerStore =>
-  createConsumerStore({ store: other, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
+const openConsumers = (eventStore: EventStore): ConsumerStore =>
+  createConsumerStore({ store: eventStore, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
 beforeEach(async () => {
   store = createMemoryStore()
   feed = createFeed({ store })
@@ -19,17 +19,17 @@ beforeEach(async () => {
   await appendEvents(store, 'room-a', buildEvent(), buildEvent(), buildEvent())
 })
 /** Returns the cursor of the nth event, counting from 1. */
-const cursorOf = async (n: number): Promise<string> => {
+const getCursor = async (n: number): Promise<string> => {
   const from = await locateOrThrow(feed, 'start')
   return (await feed.readPage({ from, filter: {}, limit: n, waitMs: 0, signal: new AbortController().signal })).place.cursor
 }
-const place = async (n: number) => locateOrThrow(feed, await cursorOf(n))
+const locateEvent = async (n: number) => locateOrThrow(feed, await getCursor(n))
 /** Returns a store that runs a callback just before each of the first `times` appends to a progress stream. */
-const interrupted = (by: () => Promise<unknown>, times = 1): EventStore => ({
+const createInterruptedStore = (callback: () => Promise<unknown>, times = 1): EventStore => ({
   ...store,
   append: async (stream, ...rest) => {
     if (stream.startsWith('feedConsumer-') && (times -= 1) >= 0) {
-      await by()
+      await callback()
     }
     return store.append(stream, ...rest)
   },
@@ -52,9 +52,9 @@ describe('the consumer registry', () => {
   })
 
   it('rejects new consumers at the global limit, and accepts them again after a consumer is removed', async () => {
-    const by = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
+    const buildCreator = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
     for (let n = 0; n < maxConsumers; n += 1) {
-      expect(await consumers.register({ ...request, name: `n${n}`, createdBy: by(n) })).toBe('new')
+      expect(await consumers.register({ ...request, name: `n${n}`, createdBy: buildCreator(n) })).toBe('new')
     }
     expect(await consumers.register(request)).toBe('too-many')
     expect(await consumers.register({ ...request, name: 'n7' })).toBe('same')
@@ -67,18 +67,18 @@ describe('the consumer registry', () => {
     for (let n = 0; n < maxConsumersPerOwner; n += 1) {
       await consumers.register({ ...request, name: `n${n}` })
     }
-    const forOther = { ...request.createdBy, onBehalfOf: 'ann' }
-    expect(await consumers.register({ ...request, createdBy: forOther })).toBe('too-many-of-one')
+    const delegatedCreator = { ...request.createdBy, onBehalfOf: 'ann' }
+    expect(await consumers.register({ ...request, createdBy: delegatedCreator })).toBe('too-many-of-one')
     expect(await consumers.register({ ...request, createdBy: { kind: 'oidc', id: 'me' } })).toBe('new')
     await consumers.remove('n7', null)
     expect(await consumers.register({ ...request, name: 'next' })).toBe('new')
   })
 
   it('accepts only one registration when two instances register the same name concurrently', async () => {
-    const both = await Promise.all(
-      [consumers, openConsumers(store)].map((one, at) => one.register({ ...request, from: ['start', 'now'][at]! })),
+    const results = await Promise.all(
+      [consumers, openConsumers(store)].map((instance, index) => instance.register({ ...request, from: ['start', 'now'][index]! })),
     )
-    expect(both.toSorted()).toEqual(['exists', 'new'])
+    expect(results.toSorted()).toEqual(['exists', 'new'])
   })
 })
 
@@ -86,42 +86,48 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
   beforeEach(() => consumers.register(request))
 
   it('rejects an acknowledgment of an event that has not been delivered yet', async () => {
-    expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'beyond-delivery' })
+    expect(await consumers.acknowledge(name, await locateEvent(1))).toEqual({ ok: false, problem: 'beyond-delivery' })
     expect(await consumers.acknowledge(name, await locateOrThrow(feed, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
   })
 
   it('accepts an acknowledgment of any delivered event, unless it would move the cursor backward', async () => {
-    const [first, second] = [await cursorOf(1), await cursorOf(2)]
-    await consumers.markDelivered(name, await place(2))
-    await consumers.markDelivered(name, await place(1))
-    expect(await consumers.acknowledge(name, await place(3))).toEqual({ ok: false, problem: 'beyond-delivery' })
-    expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: true, acked: first, delivered: second })
-    expect(await consumers.acknowledge(name, await place(2))).toEqual({ ok: true, acked: second, delivered: second })
-    expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'backwards' })
+    const [first, second] = [await getCursor(1), await getCursor(2)]
+    await consumers.markDelivered(name, await locateEvent(2))
+    await consumers.markDelivered(name, await locateEvent(1))
+    expect(await consumers.acknowledge(name, await locateEvent(3))).toEqual({ ok: false, problem: 'beyond-delivery' })
+    expect(await consumers.acknowledge(name, await locateEvent(1))).toEqual({ ok: true, acked: first, delivered: second })
+    expect(await consumers.acknowledge(name, await locateEvent(2))).toEqual({ ok: true, acked: second, delivered: second })
+    expect(await consumers.acknowledge(name, await locateEvent(1))).toEqual({ ok: false, problem: 'backwards' })
     expect((await openConsumers(store).find(name))?.progress).toEqual({ acked: second, delivered: second })
   })
 
   it('does not save the progress again if it has not changed', async () => {
-    await consumers.markDelivered(name, await place(2))
-    await consumers.acknowledge(name, await place(1))
+    await consumers.markDelivered(name, await locateEvent(2))
+    await consumers.acknowledge(name, await locateEvent(1))
     const head = await store.head()
-    await consumers.markDelivered(name, await place(2))
-    await consumers.acknowledge(name, await place(1))
+    await consumers.markDelivered(name, await locateEvent(2))
+    await consumers.acknowledge(name, await locateEvent(1))
     expect(await store.head()).toBe(head)
   })
 
   it('does not overwrite a concurrent update from another instance', async () => {
-    await consumers.markDelivered(name, await place(2))
-    const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place(3))))
-    expect(await slower.acknowledge(name, await place(1))).toEqual({ ok: true, acked: await cursorOf(1), delivered: await cursorOf(3) })
+    await consumers.markDelivered(name, await locateEvent(2))
+    const slowInstance = openConsumers(createInterruptedStore(async () => consumers.markDelivered(name, await locateEvent(3))))
+    expect(await slowInstance.acknowledge(name, await locateEvent(1))).toEqual({
+      ok: true,
+      acked: await getCursor(1),
+      delivered: await getCursor(3),
+    })
   })
 
   it('throws ConcurrencyExhaustedError when every attempt conflicts', async () => {
     await appendEvents(store, 'room-a', ...Array.from({ length: 30 }, () => buildEvent()))
-    await consumers.markDelivered(name, await place(1))
-    let at = 1
-    const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place((at += 1))), 30))
-    await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhaustedError)
+    await consumers.markDelivered(name, await locateEvent(1))
+    let eventNumber = 1
+    const slowInstance = openConsumers(
+      createInterruptedStore(async () => consumers.markDelivered(name, await locateEvent((eventNumber += 1))), 30),
+    )
+    await expect(slowInstance.acknowledge(name, await locateEvent(1))).rejects.toThrow(ConcurrencyExhaustedError)
   })
 
   it('discards the old progress if the consumer is deleted and re-created during an update', async () => {
@@ -129,25 +135,25 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
       await consumers.remove(name, null)
       await consumers.register(request)
     }
-    await consumers.markDelivered(name, await place(2))
-    await openConsumers(interrupted(registerAgain)).acknowledge(name, await place(1))
+    await consumers.markDelivered(name, await locateEvent(2))
+    await openConsumers(createInterruptedStore(registerAgain)).acknowledge(name, await locateEvent(1))
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
     // Conversely, an update that began for the old consumer must not overwrite the new consumer's progress.
-    await consumers.markDelivered(name, await place(1))
-    const slower = openConsumers(
-      interrupted(async () => {
+    await consumers.markDelivered(name, await locateEvent(1))
+    const slowInstance = openConsumers(
+      createInterruptedStore(async () => {
         await registerAgain()
-        await consumers.markDelivered(name, await place(1))
+        await consumers.markDelivered(name, await locateEvent(1))
       }),
     )
-    expect(await slower.markDelivered(name, await place(3))).toMatchObject({ ok: true })
-    expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await cursorOf(3) })
+    expect(await slowInstance.markDelivered(name, await locateEvent(3))).toMatchObject({ ok: true })
+    expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await getCursor(3) })
   })
 
   it('does not let a delayed update for a deleted consumer overwrite the progress of a new consumer with the same name', async () => {
-    await consumers.markDelivered(name, await place(1))
+    await consumers.markDelivered(name, await locateEvent(1))
     let reads = 0
-    const between: EventStore = {
+    const interruptedStore: EventStore = {
       ...store,
       async *readStream(stream, options) {
         yield* store.readStream(stream, options)
@@ -156,53 +162,56 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
         }
         await consumers.remove(name, null)
         await consumers.register(request)
-        await consumers.markDelivered(name, await place(3))
-        await consumers.acknowledge(name, await place(2))
+        await consumers.markDelivered(name, await locateEvent(3))
+        await consumers.acknowledge(name, await locateEvent(2))
       },
     }
-    await openConsumers(between).markDelivered(name, await place(2))
-    expect((await consumers.find(name))?.progress).toEqual({ acked: await cursorOf(2), delivered: await cursorOf(3) })
+    await openConsumers(interruptedStore).markDelivered(name, await locateEvent(2))
+    expect((await consumers.find(name))?.progress).toEqual({ acked: await getCursor(2), delivered: await getCursor(3) })
   })
 
   it('requires events to be redelivered after a rewind before they can be acknowledged', async () => {
-    await consumers.markDelivered(name, await place(3))
-    await consumers.acknowledge(name, await place(2))
-    const first = await cursorOf(1)
-    expect(await consumers.seek(name, await place(1))).toEqual({ ok: true, acked: first, delivered: first })
-    expect(await consumers.acknowledge(name, await place(3))).toEqual({ ok: false, problem: 'beyond-delivery' })
-    expect(await consumers.seek(name, await place(1))).toMatchObject({ ok: true })
+    await consumers.markDelivered(name, await locateEvent(3))
+    await consumers.acknowledge(name, await locateEvent(2))
+    const first = await getCursor(1)
+    expect(await consumers.seek(name, await locateEvent(1))).toEqual({ ok: true, acked: first, delivered: first })
+    expect(await consumers.acknowledge(name, await locateEvent(3))).toEqual({ ok: false, problem: 'beyond-delivery' })
+    expect(await consumers.seek(name, await locateEvent(1))).toMatchObject({ ok: true })
     expect((await Array.fromAsync(store.readStream(`feedConsumer-${name}`))).map(({ type }) => type)).toEqual([
       'ConsumerDelivered',
       'ConsumerAcknowledged',
       'ConsumerMoved',
     ])
-    await consumers.markDelivered(name, await place(2), await place(1))
-    expect(await consumers.acknowledge(name, await place(2))).toMatchObject({ ok: true })
+    await consumers.markDelivered(name, await locateEvent(2), await locateEvent(1))
+    expect(await consumers.acknowledge(name, await locateEvent(2))).toMatchObject({ ok: true })
   })
 
   it('does not advance the progress if the consumer is rewound while a page of events is being read', async () => {
-    await consumers.markDelivered(name, await place(2))
-    await consumers.acknowledge(name, await place(2))
-    const slower = openConsumers(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
-    await slower.markDelivered(name, await place(3), await place(2))
+    await consumers.markDelivered(name, await locateEvent(2))
+    await consumers.acknowledge(name, await locateEvent(2))
+    const slowInstance = openConsumers(createInterruptedStore(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
+    await slowInstance.markDelivered(name, await locateEvent(3), await locateEvent(2))
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
   })
 
-  it('no longer returns the progress after the consumer is removed', async () => {
+  it('treats a removed consumer as unknown and rejects updates to its progress', async () => {
     await consumers.remove(name, null)
     expect(await consumers.find(name)).toBeUndefined()
-    for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))]) {
-      expect(moved).toEqual({ ok: false, problem: 'unknown' })
+    for (const result of [
+      await consumers.markDelivered(name, await locateEvent(1)),
+      await consumers.acknowledge(name, await locateEvent(1)),
+    ]) {
+      expect(result).toEqual({ ok: false, problem: 'unknown' })
     }
   })
 
   it("loads the progress by reading only the last event of the consumer's stream", async () => {
     for (let n = 1; n <= 3; n += 1) {
-      await consumers.markDelivered(name, await place(n))
-      await consumers.acknowledge(name, await place(n))
+      await consumers.markDelivered(name, await locateEvent(n))
+      await consumers.acknowledge(name, await locateEvent(n))
     }
     let readCount = 0
-    const counting: EventStore = {
+    const countingStore: EventStore = {
       ...store,
       async *readStream(stream, options) {
         for await (const event of store.readStream(stream, options)) {
@@ -213,24 +222,31 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
         }
       },
     }
-    await openConsumers(counting).find(name)
+    await openConsumers(countingStore).find(name)
     expect(readCount).toBe(1)
   })
 
   it("requires a call to seek() if the consumer's cursor points to an event that no longer exists", async () => {
-    await consumers.markDelivered(name, await place(3))
-    await consumers.acknowledge(name, await place(3))
-    const lost = createMemoryStore()
-    await appendEvents(lost, 'room-a', buildEvent())
+    await consumers.markDelivered(name, await locateEvent(3))
+    await consumers.acknowledge(name, await locateEvent(3))
+    const restoredStore = createMemoryStore()
+    await appendEvents(restoredStore, 'room-a', buildEvent())
     for (const stream of ['feedConsumers', `feedConsumer-${name}`]) {
       for await (const event of store.readStream(stream)) {
-        await lost.append(stream, [event], 'any')
+        await restoredStore.append(stream, [event], 'any')
       }
     }
-    const other = createFeed({ store: lost })
-    const astray = createConsumerStore({ store: lost, locate: other.locate, now: () => '' })
-    expect(await astray.acknowledge(name, await locateOrThrow(other, 'start'))).toEqual({ ok: false, problem: 'not-in-ledger' })
+    const restoredFeed = createFeed({ store: restoredStore })
+    const restoredConsumers = createConsumerStore({ store: restoredStore, locate: restoredFeed.locate, now: () => '' })
+    expect(await restoredConsumers.acknowledge(name, await locateOrThrow(restoredFeed, 'start'))).toEqual({
+      ok: false,
+      problem: 'not-in-ledger',
+    })
     // An administrator who knows which events were lost can repair the consumer with a seek.
-    expect(await astray.seek(name, await locateOrThrow(other, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
+    expect(await restoredConsumers.seek(name, await locateOrThrow(restoredFeed, 'start'))).toEqual({
+      ok: true,
+      acked: 'start',
+      delivered: 'start',
+    })
   })
 })

@@ -6,19 +6,19 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 
-const minute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
+const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 /** @param rooms For each event, its room ID and the minute at which it is recorded. */
-const ledgerOf = async (...rooms: readonly (readonly [roomId: string, time: number])[]) => {
+const createLedger = async (...rooms: readonly (readonly [roomId: string, time: number])[]) => {
   const store = createMemoryStore()
-  await appendEvents(store, ledgerStreamName, createNonRoomEvent('LedgerBegun', {}, minute(0)))
+  await appendEvents(store, ledgerStreamName, createNonRoomEvent('LedgerBegun', {}, timeAtMinute(0)))
   for (const [room, time] of rooms) {
     const event = buildEvent()
-    await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, recordedAt: minute(time) } })
+    await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, recordedAt: timeAtMinute(time) } })
   }
   return { store, feed: createFeed({ store }) }
 }
 /** Copies the log to a new store, passing each event through `change`. An event is dropped if `change` returns undefined. */
-const copyOf = async (store: EventStore, change: (event: RecordedEvent) => RecordedEvent | undefined) => {
+const copyLedger = async (store: EventStore, change: (event: RecordedEvent) => RecordedEvent | undefined) => {
   const copy = createMemoryStore()
   for await (const event of store.readAll()) {
     const { stream, id, type, data, metadata } = change(event) ?? {}
@@ -28,15 +28,15 @@ const copyOf = async (store: EventStore, change: (event: RecordedEvent) => Recor
   }
   return { store: copy, feed: createFeed({ store: copy }) }
 }
-const eventsOf = (store: EventStore): Promise<RecordedEvent[]> => Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
+const readRoomEvents = (store: EventStore): Promise<RecordedEvent[]> => Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
 
 /** Builds a cursor in the legacy format of releases 9db1f1e and 965de60. */
-const earlierCursor = (first: RecordedEvent, { id, revision, stream }: RecordedEvent): string =>
+const buildLegacyCursor = (first: RecordedEvent, { id, revision, stream }: RecordedEvent): string =>
   Buffer.from(`${first.id.slice(0, 8)}${id.slice(0, 8)}${revision}@${stream.slice('room-'.length)}`).toString('base64url')
 
 describe('a feed cursor', () => {
   it('cannot be decoded from an arbitrary or altered string', async () => {
-    const { feed } = await ledgerOf(['a', 1])
+    const { feed } = await createLedger(['a', 1])
     const { cursor } = await locateOrThrow(feed, 'now')
     expect(decodeFeedCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
     fc.assert(fc.property(fc.string(), (text) => void expect(decodeFeedCursor(text)).toBeUndefined()))
@@ -58,13 +58,13 @@ describe('a feed cursor', () => {
     const [a, b] = stores.map((store) => createFeed({ store })) as [ReturnType<typeof createFeed>, ReturnType<typeof createFeed>]
     const signal = new AbortController().signal
     const page = await a.readPage({ from: await locateOrThrow(a, 'start'), filter: {}, limit: 2, waitMs: 0, signal })
-    const rest = await b.readPage({ from: await locateOrThrow(b, page.place.cursor), filter: {}, limit: 2, waitMs: 0, signal })
-    expect(rest.events.map((text) => (JSON.parse(text) as { id: string }).id)).toEqual([events[2]!.id])
-    expect(rest.place.cursor).toBe((await a.locate('now').then((found) => found.ok && found.place.cursor)) as string)
+    const nextPage = await b.readPage({ from: await locateOrThrow(b, page.place.cursor), filter: {}, limit: 2, waitMs: 0, signal })
+    expect(nextPage.events.map((text) => (JSON.parse(text) as { id: string }).id)).toEqual([events[2]!.id])
+    expect(nextPage.place.cursor).toBe((await a.locate('now').then((result) => result.ok && result.place.cursor)) as string)
   })
 
   it('resolves both `start` and `now` to the beginning of an empty ledger', async () => {
-    const { feed } = await ledgerOf()
+    const { feed } = await createLedger()
     for (const text of ['start', 'now']) {
       expect(await feed.locate(text)).toEqual({ ok: true, place: { position: -1n, cursor: 'start' } })
     }
@@ -72,21 +72,21 @@ describe('a feed cursor', () => {
 
   it("is valid even if the ledger's first event is written during the request", async () => {
     const signal = new AbortController().signal
-    for (let moment = 0; moment < 8; moment += 1) {
+    for (let writeOnRead = 0; writeOnRead < 8; writeOnRead += 1) {
       const store = createMemoryStore()
-      let read = 0
-      const meanwhile: typeof store = {
+      let readCount = 0
+      const racingStore: typeof store = {
         ...store,
         readAll: async function* (options) {
           // A read returns only the events that existed when it started.
           const events = await Array.fromAsync(store.readAll(options))
-          if (read++ === moment) {
+          if (readCount++ === writeOnRead) {
             await appendEvents(store, 'room-a', buildEvent())
           }
           yield* events
         },
       }
-      const feed = createFeed({ store: meanwhile })
+      const feed = createFeed({ store: racingStore })
       const from = await locateOrThrow(feed, 'start')
       let page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })
       for (let tries = 0; page.events.length === 0 && tries < 10; tries += 1) {
@@ -99,21 +99,21 @@ describe('a feed cursor', () => {
   })
 
   it('is rejected with a specific reason if it is malformed, is from another ledger, or points to a missing event', async () => {
-    const { store, feed } = await ledgerOf(['a', 1], ['b', 2])
-    const other = await ledgerOf(['a', 1], ['b', 2])
-    const problemOf = async (text: string, { locate } = feed) => (await locate(text)) as { problem?: string }
-    expect(await problemOf('yesterday')).toMatchObject({ problem: 'unreadable' })
-    expect(await problemOf('')).toMatchObject({ problem: 'unreadable' })
-    const events = await eventsOf(store)
-    const cursors = [(await locateOrThrow(feed, 'now')).cursor, earlierCursor(events[0]!, events[1]!)]
+    const { store, feed } = await createLedger(['a', 1], ['b', 2])
+    const otherLedger = await createLedger(['a', 1], ['b', 2])
+    const locateCursor = async (text: string, { locate } = feed) => (await locate(text)) as { problem?: string }
+    expect(await locateCursor('yesterday')).toMatchObject({ problem: 'unreadable' })
+    expect(await locateCursor('')).toMatchObject({ problem: 'unreadable' })
+    const events = await readRoomEvents(store)
+    const cursors = [(await locateOrThrow(feed, 'now')).cursor, buildLegacyCursor(events[0]!, events[1]!)]
     for (const cursor of cursors) {
-      expect(await problemOf(cursor, other.feed)).toMatchObject({ problem: 'another-ledger' })
+      expect(await locateCursor(cursor, otherLedger.feed)).toMatchObject({ problem: 'another-ledger' })
       // Simulate a restored backup, first without and then with a new event at the same revision.
-      const restored = await copyOf(store, (event) => (event.stream === 'room-b' ? undefined : event))
-      expect(await problemOf(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
+      const restored = await copyLedger(store, (event) => (event.stream === 'room-b' ? undefined : event))
+      expect(await locateCursor(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
       const event = buildEvent()
-      await appendEvents(restored.store, 'room-b', { ...event, metadata: { ...event.metadata, recordedAt: minute(3) } })
-      expect(await problemOf(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
+      await appendEvents(restored.store, 'room-b', { ...event, metadata: { ...event.metadata, recordedAt: timeAtMinute(3) } })
+      expect(await locateCursor(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
     }
   })
 })
@@ -126,11 +126,11 @@ describe('a cursor created before an erasure', () => {
     await fc.assert(
       fc.asyncProperty(log, async (steps) => {
         let time = 0
-        const { store, feed } = await ledgerOf(...steps.map(([room, after]) => [room, (time += after)] as const))
-        const events = await eventsOf(store)
-        const cursors = await Promise.all(events.map(async (_, index) => (await pageOf(feed, index)).place.cursor))
+        const { store, feed } = await createLedger(...steps.map(([room, elapsedMinutes]) => [room, (time += elapsedMinutes)] as const))
+        const events = await readRoomEvents(store)
+        const cursors = await Promise.all(events.map(async (_, index) => (await readPageThrough(feed, index)).place.cursor))
         const commitment = Buffer.alloc(32).toString('base64')
-        const erased = await copyOf(store, (event) => {
+        const erased = await copyLedger(store, (event) => {
           if (!/ann|old/.test(event.stream)) {
             return event
           }
@@ -140,19 +140,19 @@ describe('a cursor created before an erasure', () => {
         })
         await appendEvents(erased.store, 'erasures', buildEvent('ErasureRequested'))
         for (const [index, event] of events.entries()) {
-          const isAlone = events.every((other) => other === event || timeOf(other) !== timeOf(event))
+          const hasUniqueTime = events.every((other) => other === event || getRecordingTime(other) !== getRecordingTime(event))
           const { position, cursor } = await locateOrThrow(erased.feed, cursors[index]!)
           // If several events have the same recording time, the search may stop at an earlier one.
-          expect(position === event.position || (!isAlone && position < event.position)).toBe(true)
+          expect(position === event.position || (!hasUniqueTime && position < event.position)).toBe(true)
           expect(await locateOrThrow(erased.feed, cursor)).toEqual({ position, cursor })
-          expect((await locateOrThrow(erased.feed, earlierCursor(events[0]!, event))).position).toBeLessThanOrEqual(event.position)
+          expect((await locateOrThrow(erased.feed, buildLegacyCursor(events[0]!, event))).position).toBeLessThanOrEqual(event.position)
         }
       }),
     )
   })
 })
 
-const timeOf = ({ metadata }: RecordedEvent) => metadata['recordedAt']
+const getRecordingTime = ({ metadata }: RecordedEvent) => metadata['recordedAt']
 /** Reads a page that ends with the event at this index. */
-const pageOf = async (feed: ReturnType<typeof createFeed>, index: number) =>
+const readPageThrough = async (feed: ReturnType<typeof createFeed>, index: number) =>
   feed.readPage({ from: await locateOrThrow(feed, 'start'), filter: {}, limit: index + 1, waitMs: 0, signal: new AbortController().signal })

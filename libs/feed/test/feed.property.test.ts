@@ -25,7 +25,7 @@ const readers = fc.array(fc.record({ filter: filters, cuts: fc.array(fc.integer(
   maxLength: 4,
 })
 
-const rounds = async (count: number): Promise<void> => {
+const waitForTicks = async (count: number): Promise<void> => {
   for (let n = 0; n < count; n += 1) {
     await new Promise((resolve) => setImmediate(resolve))
   }
@@ -34,61 +34,63 @@ const rounds = async (count: number): Promise<void> => {
 describe('the feed', () => {
   it('delivers each matching event once and in order, even to slow or reconnecting readers', async () => {
     await fc.assert(
-      fc.asyncProperty(actions, readers, fc.integer({ min: 1, max: 8 }), async (what, who, maxEntries) => {
+      fc.asyncProperty(actions, readers, fc.integer({ min: 1, max: 8 }), async (steps, readerConfigs, maxEntries) => {
         const store = createMemoryStore()
         const feed = createFeed({ store, maxEntries, heartbeatMs: 5 })
-        const written: { id: string; room: string; type: string }[] = []
-        const wantedBy = ({ types: wanted = types, roomId }: FeedFilter) =>
-          written.filter(({ type, room }) => wanted.includes(type) && (roomId === undefined || room === roomId)).map(({ id }) => id)
-        const over = new AbortController()
+        const writtenEvents: { id: string; room: string; type: string }[] = []
+        const getExpectedIds = ({ types: filterTypes = types, roomId }: FeedFilter) =>
+          writtenEvents
+            .filter(({ type, room }) => filterTypes.includes(type) && (roomId === undefined || room === roomId))
+            .map(({ id }) => id)
+        const testEnd = new AbortController()
 
-        const all: string[][] = who.map(() => [])
-        const read = async ({ filter, cuts, dawdles }: (typeof who)[number], index: number) => {
-          const got = all[index]!
-          let last = 'start'
-          for (const pieces of [...cuts, Infinity]) {
-            const gone = new AbortController()
-            let count = 0
-            const from = await locateOrThrow(feed, last)
-            for await (const bytes of feed.follow({ from, filter, signal: AbortSignal.any([gone.signal, over.signal]) })) {
-              await rounds(dawdles)
+        const idsByReader: string[][] = readerConfigs.map(() => [])
+        const runReader = async ({ filter, cuts, dawdles }: (typeof readerConfigs)[number], index: number) => {
+          const receivedIds = idsByReader[index]!
+          let lastCursor = 'start'
+          for (const chunkLimit of [...cuts, Infinity]) {
+            const connection = new AbortController()
+            let chunkCount = 0
+            const from = await locateOrThrow(feed, lastCursor)
+            for await (const bytes of feed.follow({ from, filter, signal: AbortSignal.any([connection.signal, testEnd.signal]) })) {
+              await waitForTicks(dawdles)
               for (const { data } of parseStream(bytes.toString())) {
-                got.push(data.id)
+                receivedIds.push(data.id)
               }
-              last = [...bytes.toString().matchAll(/^id: (.*)$/gm)].at(-1)?.[1] ?? last
-              if ((count += 1) === pieces) {
+              lastCursor = [...bytes.toString().matchAll(/^id: (.*)$/gm)].at(-1)?.[1] ?? lastCursor
+              if ((chunkCount += 1) === chunkLimit) {
                 break
               }
             }
-            gone.abort()
+            connection.abort()
           }
         }
-        const reading = who.map(read)
-        for (const action of what) {
+        const readerTasks = readerConfigs.map(runReader)
+        for (const action of steps) {
           if (action === 'rest') {
-            await rounds(10)
+            await waitForTicks(10)
           } else if (action === 'elsewhere') {
             await appendEvents(store, 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
           } else {
             const event = buildEvent(action.type)
             await appendEvents(store, `room-${action.room}`, event)
-            written.push({ id: event.id, ...action })
+            writtenEvents.push({ id: event.id, ...action })
           }
         }
-        const isComplete = () => who.every(({ filter }, index) => all[index]!.length >= wantedBy(filter).length)
+        const isComplete = () => readerConfigs.every(({ filter }, index) => idsByReader[index]!.length >= getExpectedIds(filter).length)
         for (const deadline = Date.now() + 60_000; !isComplete() && Date.now() < deadline;) {
-          await rounds(10)
+          await waitForTicks(10)
         }
         // Allow time for any unexpected extra event to arrive.
-        await rounds(50)
-        over.abort()
-        await Promise.all(reading)
-        for (const [index, got] of all.entries()) {
-          expect(got).toEqual(wantedBy(who[index]!.filter))
+        await waitForTicks(50)
+        testEnd.abort()
+        await Promise.all(readerTasks)
+        for (const [index, receivedIds] of idsByReader.entries()) {
+          expect(receivedIds).toEqual(getExpectedIds(readerConfigs[index]!.filter))
         }
-        for (const { filter } of who) {
+        for (const { filter } of readerConfigs) {
           for (const limit of [1, 3, 500]) {
-            expect((await readPages(feed, feedStart, filter, limit)).map(({ id }) => id)).toEqual(wantedBy(filter))
+            expect((await readPages(feed, feedStart, filter, limit)).map(({ id }) => id)).toEqual(getExpectedIds(filter))
           }
         }
         feed.stop()

@@ -3,10 +3,10 @@ import type { EventStore, EventToAppend } from '#store'
 import type { Feed, FeedFilter, FeedLocation } from '../src/index.js'
 
 /** Builds a stored event with only the fields that the feed needs. */
-export const buildEvent = (type = 'OwnerChanged', more: { id?: string; data?: EventToAppend['data'] } = {}): EventToAppend => ({
-  id: more.id ?? randomUUID(),
+export const buildEvent = (type = 'OwnerChanged', overrides: { id?: string; data?: EventToAppend['data'] } = {}): EventToAppend => ({
+  id: overrides.id ?? randomUUID(),
   type,
-  data: more.data ?? { roomId: 'a', to: 'bob' },
+  data: overrides.data ?? { roomId: 'a', to: 'bob' },
   metadata: {
     schema: 1,
     occurredAt: '2026-03-26T17:29:16.000Z',
@@ -54,30 +54,30 @@ export const takeStreamedEvents = async (
   filter: FeedFilter,
   count: number,
 ): Promise<ReceivedSseEvent[]> => {
-  const enough = new AbortController()
+  const abortController = new AbortController()
   let text = ''
   if (count === 0) {
     return []
   }
-  for await (const bytes of feed.follow({ from, filter, signal: enough.signal })) {
+  for await (const bytes of feed.follow({ from, filter, signal: abortController.signal })) {
     text += bytes.toString()
     if (parseStream(text).length >= count) {
       break
     }
   }
-  enough.abort()
+  abortController.abort()
   return parseStream(text)
 }
 
 /** Reads pages until it receives an empty page. */
 export const readPages = async (feed: Feed, from: FeedLocation, filter: FeedFilter, limit: number): Promise<ReceivedSseEvent['data'][]> => {
   const events: ReceivedSseEvent['data'][] = []
-  for (let place = from; ;) {
-    const page = await feed.readPage({ from: place, filter, limit, waitMs: 0, signal: new AbortController().signal })
+  for (let location = from; ;) {
+    const page = await feed.readPage({ from: location, filter, limit, waitMs: 0, signal: new AbortController().signal })
     if (page.events.length === 0) {
       return events
     }
     events.push(...page.events.map((text) => JSON.parse(text) as ReceivedSseEvent['data']))
-    place = await locateOrThrow(feed, page.place.cursor)
+    location = await locateOrThrow(feed, page.place.cursor)
   }
 }

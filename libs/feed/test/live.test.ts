@@ -11,23 +11,23 @@ const createFixture = async (...types: readonly string[]) => {
   await appendEvents(store, 'room-a', ...types.map((type) => buildEvent(type)))
   return { store, feed }
 }
-const whole = { filter: {}, limit: 10 }
-const never = new AbortController().signal
+const pageOptions = { filter: {}, limit: 10 }
+const neverAborted = new AbortController().signal
 
 describe('live feed readers', () => {
   it('receive a new event in a pending long poll', async () => {
     const { store, feed } = await createFixture('RoomCreated')
-    const waiting = feed.readPage({ ...whole, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: never })
+    const longPoll = feed.readPage({ ...pageOptions, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: neverAborted })
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
-    expect((await waiting).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
+    expect((await longPoll).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
   })
 
   it('stop waiting when the feed shuts down', async () => {
     const { feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
-    const page = feed.readPage({ ...whole, from, waitMs: 60_000, signal: never })
-    const stream = Array.fromAsync(feed.follow({ from, filter: {}, signal: never }))
+    const page = feed.readPage({ ...pageOptions, from, waitMs: 60_000, signal: neverAborted })
+    const stream = Array.fromAsync(feed.follow({ from, filter: {}, signal: neverAborted }))
     await delay(20)
     feed.stop()
     expect((await page).events).toEqual([])
@@ -37,28 +37,28 @@ describe('live feed readers', () => {
   it('share the serialized output when they have the same cursor and filter', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
-    const waiting = feed.readPage({ ...whole, from, waitMs: 10_000, signal: never })
+    const longPoll = feed.readPage({ ...pageOptions, from, waitMs: 10_000, signal: neverAborted })
     // Give the first reader time to start the buffer, which begins at the end of the log.
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
-    await waiting
-    const pieces = async () => {
-      const stream = feed.follow({ from, filter: {}, signal: never })[Symbol.asyncIterator]()
+    await longPoll
+    const readEventChunk = async () => {
+      const stream = feed.follow({ from, filter: {}, signal: neverAborted })[Symbol.asyncIterator]()
       await stream.next()
       return (await stream.next()).value as Buffer
     }
-    const [one, other] = [await pieces(), await pieces()]
-    expect(parseStream(one.toString())).toHaveLength(1)
-    expect(other).toBe(one)
+    const [firstChunk, secondChunk] = [await readEventChunk(), await readEventChunk()]
+    expect(parseStream(firstChunk.toString())).toHaveLength(1)
+    expect(secondChunk).toBe(firstChunk)
   })
 
   it('receive operation attributes, such as operationid, only on events that a command caused', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const event = buildEvent()
-    const more = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }
-    await appendEvents(store, 'room-a', { ...event, metadata: { ...event.metadata, ...more } })
-    const [plain, caused] = await takeStreamedEvents(feed, await locateOrThrow(feed, 'start'), {}, 2)
-    expect(caused!.data).toMatchObject({ operationid: 'o1', attribution: 'ambiguous', correlationid: 'o1', causationid: 'r1' })
-    expect(Object.keys(plain!.data).filter((name) => /operation|attribution|correlation|causation/.test(name))).toEqual([])
+    const operationMetadata = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }
+    await appendEvents(store, 'room-a', { ...event, metadata: { ...event.metadata, ...operationMetadata } })
+    const [plainEvent, commandEvent] = await takeStreamedEvents(feed, await locateOrThrow(feed, 'start'), {}, 2)
+    expect(commandEvent!.data).toMatchObject({ operationid: 'o1', attribution: 'ambiguous', correlationid: 'o1', causationid: 'r1' })
+    expect(Object.keys(plainEvent!.data).filter((name) => /operation|attribution|correlation|causation/.test(name))).toEqual([])
   })
 })

@@ -5,8 +5,8 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { readPages, buildEvent } from './fixtures.js'
 
-const minutes = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
-const write = async (store: EventStore, stream: string, recordedAt: string) => {
+const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
+const appendEventAt = async (store: EventStore, stream: string, recordedAt: string) => {
   const event = buildEvent()
   await store.append(stream, [{ ...event, metadata: { ...event.metadata, recordedAt } }], 'any')
 }
@@ -15,20 +15,20 @@ it('returns exactly the events recorded at or after a given time', async () => {
   const stream = fc.constantFrom('room-a', 'room-b', 'marks', 'auditAccess')
   const log = fc.array(fc.record({ stream, after: fc.nat({ max: 5 }) }), { maxLength: 40 })
   await fc.assert(
-    fc.asyncProperty(log, fc.nat({ max: 100 }), fc.boolean(), async (events, asked, marked) => {
+    fc.asyncProperty(log, fc.nat({ max: 100 }), fc.boolean(), async (events, sinceMinute, hasTimeIndex) => {
       const store = createMemoryStore()
       let now = 0
       const expected: string[] = []
-      for (const one of events) {
-        now += one.after
-        await write(store, one.stream, minutes(now))
-        if (one.stream.startsWith('room-') && now >= asked) {
-          expected.push(minutes(now))
+      for (const event of events) {
+        now += event.after
+        await appendEventAt(store, event.stream, timeAtMinute(now))
+        if (event.stream.startsWith('room-') && now >= sinceMinute) {
+          expected.push(timeAtMinute(now))
         }
       }
-      const feed = createFeed({ store, ...(marked && { timeIndexStream: 'marks' }) })
-      const found = await readPages(feed, await feed.locateTime(minutes(asked)), {}, 7)
-      expect(found.map(({ recordedtime }) => recordedtime)).toEqual(expected)
+      const feed = createFeed({ store, ...(hasTimeIndex && { timeIndexStream: 'marks' }) })
+      const feedEvents = await readPages(feed, await feed.locateTime(timeAtMinute(sinceMinute)), {}, 7)
+      expect(feedEvents.map(({ recordedtime }) => recordedtime)).toEqual(expected)
     }),
   )
 })
@@ -37,11 +37,11 @@ it('finds events by recording time without scanning the whole log', async () => 
   const store = createMemoryStore()
   for (let minute = 0; minute < 500; minute += 1) {
     for (const stream of ['room-a', 'marks']) {
-      await write(store, stream, minutes(minute))
+      await appendEventAt(store, stream, timeAtMinute(minute))
     }
   }
   let readCount = 0
-  const counting: EventStore = {
+  const countingStore: EventStore = {
     ...store,
     async *readAll(options) {
       for await (const event of store.readAll(options)) {
@@ -50,9 +50,9 @@ it('finds events by recording time without scanning the whole log', async () => 
       }
     },
   }
-  const feed = createFeed({ store: counting, timeIndexStream: 'marks' })
-  expect(await readPages(feed, await feed.locateTime(minutes(250)), {}, 500)).toHaveLength(250)
+  const feed = createFeed({ store: countingStore, timeIndexStream: 'marks' })
+  expect(await readPages(feed, await feed.locateTime(timeAtMinute(250)), {}, 500)).toHaveLength(250)
   readCount = 0
-  await feed.locateTime(minutes(400))
+  await feed.locateTime(timeAtMinute(400))
   expect(readCount).toBeLessThan(10)
 })

@@ -8,8 +8,8 @@ import { feedEventTypes } from '../src/filter.js'
 import { findEventSchema, eventSchemas } from '../src/index.js'
 
 /** The severity of a warning from the AsyncAPI parser. Higher values are only informational. */
-const warning = 1
-interface Parsed {
+const warningSeverity = 1
+interface ParserOutput {
   readonly version: string
   readonly diagnostics: readonly { readonly severity: number; readonly message: string }[]
   readonly messages: Readonly<Record<string, readonly string[]>>
@@ -45,9 +45,9 @@ describe('the published event schemas', () => {
 
   it('form an AsyncAPI document that the official parser accepts without warnings', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, ['libs/feed/test/parse-async-api.mjs', 'docs/asyncapi.yaml'])
-    const { version, diagnostics, messages } = JSON.parse(stdout) as Parsed
+    const { version, diagnostics, messages } = JSON.parse(stdout) as ParserOutput
 
-    expect(diagnostics.filter(({ severity }) => severity <= warning)).toEqual([])
+    expect(diagnostics.filter(({ severity }) => severity <= warningSeverity)).toEqual([])
     expect(version).toBe('3.0.0')
     expect(Object.keys(messages)).toEqual(['/v1/events', '/v1/events/stream', '/v1/consumers/{name}/events', 'null'])
     expect(messages['/v1/events/stream']!.toSorted()).toEqual(feedEventTypes.map((type) => `room-ledger.${type}`).toSorted())

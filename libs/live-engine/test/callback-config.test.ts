@@ -15,10 +15,15 @@ const validConfig: CallbackConfig = {
 
 describe('the comparison of callback types', () => {
   const names = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
-  it.each([names, names.toReversed()])('treats the enabled callback type %s as equivalent to the required type %s', (subscribed, kept) => {
-    const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), subscribed] }
-    expect(findCallbackConfigProblems(config, { callbackPathSecret: undefined, callbackTokens: [], callbackKeep: [kept] })).toEqual([])
-  })
+  it.each([names, names.toReversed()])(
+    'treats the enabled callback type %s as equivalent to the required type %s',
+    (enabledType, requiredType) => {
+      const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), enabledType] }
+      expect(
+        findCallbackConfigProblems(config, { callbackPathSecret: undefined, callbackTokens: [], callbackKeep: [requiredType] }),
+      ).toEqual([])
+    },
+  )
 })
 
 describe('findCallbackConfigProblems', () => {
@@ -34,13 +39,13 @@ describe('findCallbackConfigProblems', () => {
     ['a missing command that should be kept', { ...validConfig, commands: Object.values(callbackCommands) }, ['commands-missing']],
     ['disabled signing', { ...validConfig, token: undefined }, ['unsigned']],
     ['a wrong token combined with missing commands', { ...validConfig, token: 'x', commands: [] }, ['commands-missing', 'other-token']],
-  ] as const)('diagnoses %s', (_, config, problems) => {
+  ] as const)('returns the expected list of problems for %s', (_, config, problems) => {
     expect(findCallbackConfigProblems(config, requirements)).toEqual(problems)
   })
 
   it('checks only the path of the callback URL when no public URL or signing token is configured', () => {
-    const { callbackPathSecret: _, ...open } = { ...requirements, publicUrl: undefined, callbackTokens: [] }
+    const { callbackPathSecret: _, ...openRequirements } = { ...requirements, publicUrl: undefined, callbackTokens: [] }
     const config = { ...validConfig, url: 'https://anywhere.test/prefix/callbacks/live', token: undefined }
-    expect(findCallbackConfigProblems(config, { ...open, callbackPathSecret: undefined })).toEqual([])
+    expect(findCallbackConfigProblems(config, { ...openRequirements, callbackPathSecret: undefined })).toEqual([])
   })
 })

@@ -41,10 +41,10 @@ describe('the callback signature check', () => {
   it('verifies a signature only with the token that produced it', () => {
     const time = fc.integer({ min: 1, max: 4_000_000_000 })
     fc.assert(
-      fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), time, (one, other, at) => {
-        const query = { sign: signCallback(one, at), requestTime: String(at) }
-        expect(verifyCallbackSignature(query, [other], at * 1000)).toBe(one === other ? 'ok' : 'wrong')
-        expect(verifyCallbackSignature(query, [other, one], at * 1000)).toBe('ok')
+      fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), time, (signingToken, otherToken, signedAt) => {
+        const query = { sign: signCallback(signingToken, signedAt), requestTime: String(signedAt) }
+        expect(verifyCallbackSignature(query, [otherToken], signedAt * 1000)).toBe(signingToken === otherToken ? 'ok' : 'wrong')
+        expect(verifyCallbackSignature(query, [otherToken, signingToken], signedAt * 1000)).toBe('ok')
       }),
       { numRuns: 1000 },
     )

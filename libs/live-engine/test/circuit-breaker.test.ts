@@ -32,14 +32,14 @@ describe('the circuit breaker', () => {
   it('doubles the delay after each failed probe, up to five seconds, and resets it after a success', () => {
     const { breaker, miss: failTimes, pass: advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
-    const pauses = [1, 2, 3, 4].map(() => {
-      const pause = breaker.retryAfterMs()
-      advanceClock(pause)
+    const delays = [1, 2, 3, 4].map(() => {
+      const delay = breaker.retryAfterMs()
+      advanceClock(delay)
       expect(breaker.claimProbe()).toBe(true)
       breaker.recordFailure(true)
-      return pause
+      return delay
     })
-    expect(pauses).toEqual([1000, 2000, 4000, 5000])
+    expect(delays).toEqual([1000, 2000, 4000, 5000])
     breaker.recordSuccess()
     failTimes(breakerFailureThreshold)
     expect(breaker.retryAfterMs()).toBe(1000)

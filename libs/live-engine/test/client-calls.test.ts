@@ -40,8 +40,8 @@ describe('the REST client', () => {
       takeSeatMode: 'ApplyToTake',
     }
     // Attributes that only the vendor sets, or that `create_room` does not support, are not sent.
-    const more = { ...info, notice: 'x', roomType: 'Meeting', customInfo: 'y' }
-    await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', owner: 'alice', info: more })
+    const infoWithUnsupportedFields = { ...info, notice: 'x', roomType: 'Meeting', customInfo: 'y' }
+    await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', owner: 'alice', info: infoWithUnsupportedFields })
     await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
     expect(vendor.calls.map(({ command, body }) => [command, body])).toEqual([
       [

@@ -4,7 +4,7 @@ import { freePort } from '../../../test/support/free-port.js'
 import { startClient, clientSettings } from './support/client.js'
 import { fail, ok, type VendorBehavior } from './support/vendor-server.js'
 
-const text =
+const respondWith =
   (body: string): VendorBehavior =>
   (response) =>
     response.end(body)
@@ -15,10 +15,10 @@ const truncatedResponse =
     response.write('{"ActionStatus":"OK","ErrorCode":0,')
     setTimeout(() => response.destroy(), 20)
   }
-const silent: VendorBehavior = () => {}
+const neverRespond: VendorBehavior = () => {}
 const headersOnly: VendorBehavior = (response) => void response.writeHead(200, { 'content-length': 500 }).write('{')
 /** A vendor that echoes the caller's secrets in its error message. */
-const echo: VendorBehavior = (response, request) => {
+const echoSecrets: VendorBehavior = (response, request) => {
   const userSig = new URL(request.url ?? '', 'http://localhost').searchParams.get('usersig') ?? ''
   response.end(JSON.stringify(fail(70003, `bad sig ${userSig} of ${clientSettings.secretKey} ${'!'.repeat(5000)}`)))
 }
@@ -33,64 +33,64 @@ describe('the client, when the outcome of a write is unknown', () => {
     ],
     ['HTTP 404', (response) => response.writeHead(404).end('{}'), 'http-404'],
     ['a redirect', (response) => response.writeHead(302, { location: '/' }).end(), 'http-302'],
-    ['a body that is not JSON', text('<html>maintenance</html>'), 'unreadable-answer'],
-    ['an empty body', text(''), 'unreadable-answer'],
-    ['a JSON array', text('[]'), 'unreadable-answer'],
+    ['a body that is not JSON', respondWith('<html>maintenance</html>'), 'unreadable-answer'],
+    ['an empty body', respondWith(''), 'unreadable-answer'],
+    ['a JSON array', respondWith('[]'), 'unreadable-answer'],
     ['invalid UTF-8', (response) => response.end(Buffer.from([0x7b, 0xff, 0x7d])), 'unreadable-answer'],
-    ['a missing ErrorCode', text('{"ActionStatus":"OK"}'), 'unreadable-answer'],
-    ['a missing ActionStatus', text('{"ErrorCode":0}'), 'unreadable-answer'],
-    ['a non-numeric ErrorCode', text('{"ActionStatus":"OK","ErrorCode":"none"}'), 'unreadable-answer'],
-    ['a boolean ErrorCode', text('{"ActionStatus":"OK","ErrorCode":false}'), 'unreadable-answer'],
-    ['a numeric ActionStatus', text('{"ActionStatus":1,"ErrorCode":0}'), 'unreadable-answer'],
-    ['an unknown ActionStatus', text('{"ActionStatus":"PENDING","ErrorCode":0}'), 'contradictory-answer'],
-    ['a duplicate key', text('{"ActionStatus":"OK","ErrorCode":0,"ErrorCode":100004}'), 'unreadable-answer'],
-    ['ErrorCode 0 with FAIL', text('{"ActionStatus":"FAIL","ErrorCode":0,"ErrorInfo":""}'), 'contradictory-answer'],
+    ['a missing ErrorCode', respondWith('{"ActionStatus":"OK"}'), 'unreadable-answer'],
+    ['a missing ActionStatus', respondWith('{"ErrorCode":0}'), 'unreadable-answer'],
+    ['a non-numeric ErrorCode', respondWith('{"ActionStatus":"OK","ErrorCode":"none"}'), 'unreadable-answer'],
+    ['a boolean ErrorCode', respondWith('{"ActionStatus":"OK","ErrorCode":false}'), 'unreadable-answer'],
+    ['a numeric ActionStatus', respondWith('{"ActionStatus":1,"ErrorCode":0}'), 'unreadable-answer'],
+    ['an unknown ActionStatus', respondWith('{"ActionStatus":"PENDING","ErrorCode":0}'), 'contradictory-answer'],
+    ['a duplicate key', respondWith('{"ActionStatus":"OK","ErrorCode":0,"ErrorCode":100004}'), 'unreadable-answer'],
+    ['ErrorCode 0 with FAIL', respondWith('{"ActionStatus":"FAIL","ErrorCode":0,"ErrorInfo":""}'), 'contradictory-answer'],
     ['a truncated body', truncatedResponse({ 'content-length': 500 }), 'truncated-answer'],
     ['a truncated chunked body', truncatedResponse({ 'transfer-encoding': 'chunked' }), 'truncated-answer'],
-    ['a huge body', text(`{"ActionStatus":"OK","ErrorCode":0,"x":"${'x'.repeat(1024 * 1024)}"}`), 'oversized-answer'],
+    ['a huge body', respondWith(`{"ActionStatus":"OK","ErrorCode":0,"x":"${'x'.repeat(1024 * 1024)}"}`), 'oversized-answer'],
     ['a dropped connection', (response) => response.destroy(), 'connection'],
     ['an internal error', fail(100001), 'vendor-100001'],
     ['a timeout inside the vendor', fail(60008), 'vendor-60008'],
-    ['an undocumented code with OK', text('{"ActionStatus":"OK","ErrorCode":12345}'), 'vendor-12345'],
-    ['an undocumented code with an unknown ActionStatus', text('{"ActionStatus":"Busy","ErrorCode":12345}'), 'vendor-12345'],
-  ])('reports an unknown outcome without retrying after %s', async (_what, behavior, cause) => {
+    ['an undocumented code with OK', respondWith('{"ActionStatus":"OK","ErrorCode":12345}'), 'vendor-12345'],
+    ['an undocumented code with an unknown ActionStatus', respondWith('{"ActionStatus":"Busy","ErrorCode":12345}'), 'vendor-12345'],
+  ])('reports an unknown outcome without retrying after %s', async (_description, behavior, cause) => {
     const { live, vendor } = await startClient([behavior])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'unknown', cause })
     expect(vendor.calls).toHaveLength(1)
   })
 
   it('reports a timeout if no response arrives by the deadline', async () => {
-    const { live, vendor } = await startClient([silent], { timeoutMs: 1000 })
-    const started = performance.now()
+    const { live, vendor } = await startClient([neverRespond], { timeoutMs: 1000 })
+    const startedAt = performance.now()
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'bob' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
-    expect(performance.now() - started).toBeGreaterThanOrEqual(990)
-    expect(performance.now() - started).toBeLessThan(10_000)
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(990)
+    expect(performance.now() - startedAt).toBeLessThan(10_000)
     expect(vendor.calls).toHaveLength(1)
   })
 
   it.each<[string, VendorBehavior]>([
-    ['nothing', silent],
+    ['nothing', neverRespond],
     ['only headers', headersOnly],
-  ])('aborts in-flight and later calls on shutdown when the vendor has sent %s so far', async (_what, behavior) => {
+  ])('aborts in-flight and later calls on shutdown when the vendor has sent %s so far', async (_description, behavior) => {
     const { live, vendor } = await startClient([behavior], { timeoutMs: 60_000 })
-    const waiting = live.destroyRoom({ roomId: 'r' })
+    const pendingCall = live.destroyRoom({ roomId: 'r' })
     while (vendor.calls.length === 0) {
       await new Promise((resolve) => setTimeout(resolve, 5))
     }
     live.cutOff()
-    expect(await waiting).toEqual({ outcome: 'unknown', cause: 'shutdown' })
+    expect(await pendingCall).toEqual({ outcome: 'unknown', cause: 'shutdown' })
     expect(await live.getRoomInfo({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'shutdown' })
     expect(vendor.calls).toHaveLength(1)
   })
 
   it('stops retrying on shutdown', async () => {
     const { live, vendor } = await startClient([fail(100012), fail(100012), ok()], { timeoutMs: 60_000 })
-    const waiting = live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
+    const pendingCall = live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
     while (vendor.calls.length === 0 || live.status().inFlight > 0) {
       await new Promise(setImmediate)
     }
     live.cutOff()
-    expect(await waiting).toMatchObject({ outcome: 'throttled', vendor: { errorCode: 100012 } })
+    expect(await pendingCall).toMatchObject({ outcome: 'throttled', vendor: { errorCode: 100012 } })
     expect(vendor.calls).toHaveLength(1)
   })
 
@@ -117,8 +117,8 @@ describe('the client, when parsing a vendor response', () => {
     ['a response without a code', '{"ActionStatus":"FAIL","ErrorInfo":"what?","RequestId":7}', { errorInfo: 'what?', requestId: '7' }],
     ['a response without a status', '{"ErrorCode":"100004","RequestId":"r-9"}', { errorCode: 100004, requestId: 'r-9' }],
     ['an empty response', '{}', undefined],
-  ])('preserves the available error details for %s', async (_what, body, vendor) => {
-    const { live } = await startClient([text(body)])
+  ])('preserves the available error details for %s', async (_description, body, vendor) => {
+    const { live } = await startClient([respondWith(body)])
     const result = await live.destroyRoom({ roomId: 'r' })
     expect(result.outcome).toBe('unknown')
     expect(result.vendor).toEqual(vendor)
@@ -138,8 +138,8 @@ describe('the client, when parsing a vendor response', () => {
     ['an object as ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":{},"RequestId":["r"]}', { errorCode: 0 }],
     ['a numeric ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":404}', { errorCode: 0, errorInfo: '404' }],
     ['an ErrorInfo with invalid Unicode', String.raw`{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":"\ud800"}`, { errorCode: 0 }],
-  ])('reports success even if the response contains %s', async (_what, body, vendor) => {
-    const { live } = await startClient([text(body)])
+  ])('reports success even if the response contains %s', async (_description, body, vendor) => {
+    const { live } = await startClient([respondWith(body)])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor })
   })
 
@@ -189,7 +189,7 @@ describe('the client, when the vendor does not execute a call', () => {
   })
 
   it('treats an error code as a rejection even if ActionStatus is OK', async () => {
-    const { live } = await startClient([text('{"ActionStatus":"OK","ErrorCode":100006}')])
+    const { live } = await startClient([respondWith('{"ActionStatus":"OK","ErrorCode":100006}')])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: { errorCode: 100006 } })
   })
 
@@ -224,26 +224,26 @@ describe('the client, when the vendor does not execute a call', () => {
     [70050, 4000],
   ])('does not retry after error %i if the retry delay would exceed the deadline', async (code, timeoutMs) => {
     const { live, vendor } = await startClient([fail(code)], { timeoutMs })
-    const started = performance.now()
+    const startedAt = performance.now()
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled' })
-    expect(performance.now() - started).toBeLessThan(timeoutMs)
+    expect(performance.now() - startedAt).toBeLessThan(timeoutMs)
     expect(vendor.calls).toHaveLength(1)
   })
 
   it('gives a retried write its full timeout, even if the overall deadline is near', async () => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => clock.mockRestore())
-    const late: VendorBehavior = (response) => {
+    const throttleNearDeadline: VendorBehavior = (response) => {
       clock.mockReturnValue(59_700)
       response.end(JSON.stringify(fail(60007)))
     }
-    const slow: VendorBehavior = (response) => setTimeout(() => response.end(JSON.stringify(ok())), 400)
-    const { live } = await startClient([late, slow], { timeoutMs: 60_000 })
+    const respondSlowly: VendorBehavior = (response) => setTimeout(() => response.end(JSON.stringify(ok())), 400)
+    const { live } = await startClient([throttleNearDeadline, respondSlowly], { timeoutMs: 60_000 })
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   })
 
   it('reports an unknown outcome if the retry of a throttled write gets no response', async () => {
-    const { live } = await startClient([fail(60007), silent], { timeoutMs: 1500 })
+    const { live } = await startClient([fail(60007), neverRespond], { timeoutMs: 1500 })
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
   })
 })
@@ -252,17 +252,17 @@ describe('the UserSig', () => {
   it('is reused until half of its lifetime has passed or the clock is set back', async () => {
     let now = Date.parse('2026-03-26T00:00:00Z')
     const { live, vendor } = await startClient([ok()], { now: () => now })
-    const sigAt = async (hours: number): Promise<string | null> => {
+    const getUserSigAt = async (hours: number): Promise<string | null> => {
       now = Date.parse('2026-03-26T00:00:00Z') + hours * 3_600_000
       await live.destroyRoom({ roomId: 'r' })
       return vendor.calls.at(-1)!.query.get('usersig')
     }
-    const first = await sigAt(0)
-    expect(await sigAt(11.9)).toBe(first)
-    const second = await sigAt(12)
+    const first = await getUserSigAt(0)
+    expect(await getUserSigAt(11.9)).toBe(first)
+    const second = await getUserSigAt(12)
     expect(second).not.toBe(first)
-    expect(await sigAt(13)).toBe(second)
-    expect(await sigAt(1)).not.toBe(second)
+    expect(await getUserSigAt(13)).toBe(second)
+    expect(await getUserSigAt(1)).not.toBe(second)
   })
 
   it('is renewed once if the vendor reports it as expired', async () => {
@@ -279,7 +279,7 @@ describe('the UserSig', () => {
   })
 
   it('is redacted, along with the secret key, if the vendor echoes it', async () => {
-    const { live, vendor } = await startClient([echo])
+    const { live, vendor } = await startClient([echoSecrets])
     const result = JSON.stringify(await live.destroyRoom({ roomId: 'r' }))
     expect(result).toContain('bad sig [hidden] of [hidden] !')
     expect(result).not.toContain(vendor.calls[0]!.query.get('usersig'))

@@ -6,7 +6,7 @@ import { fail, ok, type VendorBehavior } from './support/vendor-server.js'
 
 const gatewayDown: VendorBehavior = (response) => response.writeHead(502).end()
 const destroy = (live: LiveEngineClient) => live.destroyRoom({ roomId: 'r' })
-const times = <Value>(count: number, make: (n: number) => Value): Value[] => Array.from({ length: count }, (_, n) => make(n))
+const times = <Value>(count: number, createValue: (n: number) => Value): Value[] => Array.from({ length: count }, (_, n) => createValue(n))
 
 /**
  * Measures the rate at the vendor, where a busy machine can make calls arrive in bunches. The rate limiter's tests check the exact
@@ -96,8 +96,8 @@ describe('the client, when the vendor is unreachable', () => {
     expect(vendor.calls).toHaveLength(breakerFailureThreshold)
 
     recover()
-    const refused = await live.admit('createRoom')
-    await new Promise((resolve) => setTimeout(resolve, refused.refused ? Math.ceil(refused.retryAfterMs) + 5 : 0))
+    const admission = await live.admit('createRoom')
+    await new Promise((resolve) => setTimeout(resolve, admission.refused ? Math.ceil(admission.retryAfterMs) + 5 : 0))
     const results = await Promise.all(times(20, () => destroy(live)))
     const [probe, ...writes] = vendor.calls.slice(breakerFailureThreshold).map(({ command }) => command)
     expect(probe).toBe('get_room_info')
@@ -107,7 +107,7 @@ describe('the client, when the vendor is unreachable', () => {
     expect(await destroy(live)).toMatchObject({ outcome: 'ok' })
   })
 
-  it('sends one health check at a time, with increasing delays between them', async () => {
+  it('sends one probe at a time, with increasing delays between probes', async () => {
     const { live, vendor } = await startWithVendorDown((response) => response.destroy())
     for (const _ of times(breakerFailureThreshold, Number)) {
       await destroy(live)
@@ -139,7 +139,7 @@ describe('the client, when the vendor is unreachable', () => {
     ['internal vendor errors', fail(100001)],
     ['unreadable responses', (response) => response.end('<html>')],
     ['HTTP 404', (response) => response.writeHead(404).end()],
-  ] satisfies [string, VendorBehavior][])('keeps the circuit breaker closed despite repeated %s', async (_what, behavior) => {
+  ] satisfies [string, VendorBehavior][])('keeps the circuit breaker closed despite repeated %s', async (_description, behavior) => {
     const { live, vendor } = await startClient([behavior])
     for (const _ of times(2 * breakerFailureThreshold, Number)) {
       await destroy(live)
@@ -160,18 +160,18 @@ describe('the client, when the vendor is unreachable', () => {
 
 describe('the client, when the vendor returns a configuration error', () => {
   it('reports each error code once without retrying, and clears the error when a call succeeds', async () => {
-    const reported: ConfigurationFault[] = []
+    const reportedFaults: ConfigurationFault[] = []
     const now = Date.parse('2026-03-26T00:00:00Z')
     const { live, vendor } = await startClient([...times(3, () => fail(70009, 'wrong key')), fail(60010), fail(60009), fail(60009), ok()], {
       now: () => now,
-      onConfigurationFault: (fault) => void reported.push(fault),
+      onConfigurationFault: (fault) => void reportedFaults.push(fault),
     })
     for (const _ of times(6, Number)) {
       await destroy(live)
     }
     expect(vendor.calls).toHaveLength(6)
     const at = '2026-03-26T00:00:00.000Z'
-    expect(reported).toEqual([
+    expect(reportedFaults).toEqual([
       { errorCode: 70009, errorInfo: 'wrong key', command: 'destroy_room', at },
       { errorCode: 60010, errorInfo: 'no', command: 'destroy_room', at },
       { errorCode: 60009, errorInfo: 'no', command: 'destroy_room', at },
@@ -182,15 +182,15 @@ describe('the client, when the vendor returns a configuration error', () => {
   })
 
   it('reports the same error code again after a minute', async () => {
-    const reported: number[] = []
-    const { live } = await startClient([fail(60020)], { onConfigurationFault: ({ errorCode }) => void reported.push(errorCode) })
+    const reportedCodes: number[] = []
+    const { live } = await startClient([fail(60020)], { onConfigurationFault: ({ errorCode }) => void reportedCodes.push(errorCode) })
     await destroy(live)
     await destroy(live)
-    expect(reported).toEqual([60020])
-    const real = performance.now.bind(performance)
-    const later = vi.spyOn(performance, 'now').mockImplementation(() => real() + 61_000)
-    onTestFinished(() => later.mockRestore())
+    expect(reportedCodes).toEqual([60020])
+    const realNow = performance.now.bind(performance)
+    const clockSpy = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + 61_000)
+    onTestFinished(() => clockSpy.mockRestore())
     await destroy(live)
-    expect(reported).toEqual([60020, 60020])
+    expect(reportedCodes).toEqual([60020, 60020])
   })
 })

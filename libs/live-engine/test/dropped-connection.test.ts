@@ -12,8 +12,8 @@ import { ok } from './support/vendor-server.js'
 /** Starts a vendor that supports HTTP/2 and HTTP/1.1, behind a proxy that can silently drop connections. */
 const startGateway = async () => {
   const certificate = await makeCertificate()
-  const trusted = getCACertificates()
-  setDefaultCACertificates([...trusted, certificate.cert.toString()])
+  const defaultCertificates = getCACertificates()
+  setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
   const server = createSecureServer({ cert: certificate.cert, key: certificate.key, allowHTTP1: true }, (request, response) => {
     request.resume().on('end', () => response.end(JSON.stringify(ok())))
   }).listen(0, '127.0.0.1')
@@ -24,7 +24,7 @@ const startGateway = async () => {
     await line.close()
     await live.close()
     server.close()
-    setDefaultCACertificates(trusted)
+    setDefaultCACertificates(defaultCertificates)
     certificate.remove()
   })
   return { live, line }

@@ -14,8 +14,8 @@ describe('the table of vendor error codes', () => {
   it('classifies every documented Live engine code', () => {
     const table =
       '100001-100013 100015-100020 100026 100102 100200-100206 100210 100211 100251 100300-100302 100400-100405 100411-100421 100500-100504'
-    const codes = table.split(' ').flatMap((line) => {
-      const [first, last = first] = line.split('-').map(Number)
+    const codes = table.split(' ').flatMap((range) => {
+      const [first, last = first] = range.split('-').map(Number)
       return Array.from({ length: last! - first! + 1 }, (_, n) => first! + n)
     })
     expect(codes.filter((code) => classifyErrorCode(code) === 'unlisted')).toEqual([])
@@ -55,10 +55,10 @@ describe('the table of vendor error codes', () => {
   })
 
   it('provides instructions for fixing every configuration error', () => {
-    const all = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
-    const faults = all.filter((code) => getProblemTypeForVendorCode(code).type === 'vendor-configuration')
-    expect(faults.length).toBeGreaterThan(20)
-    for (const code of faults) {
+    const allCodes = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
+    const configurationCodes = allCodes.filter((code) => getProblemTypeForVendorCode(code).type === 'vendor-configuration')
+    expect(configurationCodes.length).toBeGreaterThan(20)
+    for (const code of configurationCodes) {
       expect([code, getRemedyForVendorCode(code)]).toEqual([code, expect.any(String)])
     }
     expect(getRemedyForVendorCode(100004)).toBeUndefined()

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parseVendorJson } from '#live-engine/wire'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-const value = (text: string | Uint8Array) => {
+const parseOrThrow = (text: string | Uint8Array) => {
   const parsed = parseVendorJson(text)
   if (!parsed.ok) {
     throw new Error(parsed.problem)
@@ -13,13 +13,13 @@ const value = (text: string | Uint8Array) => {
 
 describe('parseVendorJson', () => {
   it('keeps every digit of an integer beyond the safe range', () => {
-    expect(value('{"a":144115216631667826,"b":-9007199254740993,"c":9007199254740991}')).toEqual({
+    expect(parseOrThrow('{"a":144115216631667826,"b":-9007199254740993,"c":9007199254740991}')).toEqual({
       a: '144115216631667826',
       b: '-9007199254740993',
       c: 9007199254740991,
     })
-    expect(value('{"a":9007199254740993}')).toEqual({ a: '9007199254740993' })
-    expect(value('{"a":1.5,"b":2.0,"c":1e3}')).toEqual({ a: 1.5, b: 2, c: 1000 })
+    expect(parseOrThrow('{"a":9007199254740993}')).toEqual({ a: '9007199254740993' })
+    expect(parseOrThrow('{"a":1.5,"b":2.0,"c":1e3}')).toEqual({ a: 1.5, b: 2, c: 1000 })
   })
 
   it('matches JSON.parse for all values that JavaScript can represent', () => {
@@ -27,8 +27,8 @@ describe('parseVendorJson', () => {
       fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 5 })), (object) => {
         const text = JSON.stringify(object)
         fc.pre(!/\d{16}/.test(text))
-        expect(JSON.stringify(value(text))).toBe(JSON.stringify(JSON.parse(text)))
-        expect(value(Buffer.from(text.toWellFormed()))).toEqual(JSON.parse(text.toWellFormed()))
+        expect(JSON.stringify(parseOrThrow(text))).toBe(JSON.stringify(JSON.parse(text)))
+        expect(parseOrThrow(Buffer.from(text.toWellFormed()))).toEqual(JSON.parse(text.toWellFormed()))
       }),
       { numRuns: casesOf(1000) },
     )
@@ -36,12 +36,14 @@ describe('parseVendorJson', () => {
 
   it('parses numbers in any notation, and returns a string if precision would be lost', () => {
     const literals = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,18})?([eE][+-]?\d{1,3})?$/)
-    const places = fc.constantFrom('{"a":@}', '{"a": \n@,"b":1}', '{"a":[@]}', '{"a":["x",@]}', '{"a":{"b":[1,{"c":@}]}}')
+    const templates = fc.constantFrom('{"a":@}', '{"a": \n@,"b":1}', '{"a":[@]}', '{"a":["x",@]}', '{"a":{"b":[1,{"c":@}]}}')
     fc.assert(
-      fc.property(literals, places, (literal, place) => {
+      fc.property(literals, templates, (literal, template) => {
         const number = Number(literal)
-        const isLost = !Number.isFinite(number) || (/^-?\d+$/.test(literal) && !Number.isSafeInteger(number))
-        expect(value(place.replace('@', literal))).toEqual(JSON.parse(place.replace('@', isLost ? JSON.stringify(literal) : literal)))
+        const losesPrecision = !Number.isFinite(number) || (/^-?\d+$/.test(literal) && !Number.isSafeInteger(number))
+        expect(parseOrThrow(template.replace('@', literal))).toEqual(
+          JSON.parse(template.replace('@', losesPrecision ? JSON.stringify(literal) : literal)),
+        )
       }),
       { numRuns: casesOf(2000) },
     )
@@ -50,30 +52,30 @@ describe('parseVendorJson', () => {
   it('keeps the digits of an integer of any size', () => {
     fc.assert(
       fc.property(fc.bigInt(), (integer) => {
-        expect(String(value(`{"id":${integer}}`)['id'])).toBe(String(integer))
+        expect(String(parseOrThrow(`{"id":${integer}}`)['id'])).toBe(String(integer))
       }),
       { numRuns: casesOf(1000) },
     )
   })
 
   it('treats __proto__ as a key like any other', () => {
-    const parsed = value('{"__proto__":{"polluted":true},"constructor":1}')
+    const parsed = parseOrThrow('{"__proto__":{"polluted":true},"constructor":1}')
     expect(Object.keys(parsed)).toEqual(['__proto__', 'constructor'])
     expect(Object.getPrototypeOf(parsed)).toBe(Object.prototype)
     expect('polluted' in {}).toBe(false)
   })
 
   it('allows a byte order mark and surrounding whitespace', () => {
-    expect(value(Buffer.from('\uFEFF {"a":"é"}\n'))).toEqual({ a: 'é' })
-    expect(value('\uFEFF{"a":1}')).toEqual({ a: 1 })
+    expect(parseOrThrow(Buffer.from('\uFEFF {"a":"é"}\n'))).toEqual({ a: 'é' })
+    expect(parseOrThrow('\uFEFF{"a":1}')).toEqual({ a: 1 })
   })
 
-  it('handles quotes, colons, and braces inside strings', () => {
-    expect(value(String.raw`{"a\":":"{\"b\":[\\","c":{"d":":"}}`)).toEqual({ 'a":': '{"b":[\\', c: { d: ':' } })
+  it('treats quotes, colons, and braces inside strings as ordinary characters', () => {
+    expect(parseOrThrow(String.raw`{"a\":":"{\"b\":[\\","c":{"d":":"}}`)).toEqual({ 'a":': '{"b":[\\', c: { d: ':' } })
   })
 
   it('keeps a number that overflows to Infinity as a string', () => {
-    expect(value('{"a":1e400,"b":-1e400,"c":1e20}')).toEqual({ a: '1e400', b: '-1e400', c: 1e20 })
+    expect(parseOrThrow('{"a":1e400,"b":-1e400,"c":1e20}')).toEqual({ a: '1e400', b: '-1e400', c: 1e20 })
   })
 
   it.each([
@@ -87,7 +89,7 @@ describe('parseVendorJson', () => {
     ['truncated JSON with extreme nesting', `{"a":${'['.repeat(200_000)}`, 'not JSON'],
     ['invalid UTF-8', Buffer.from([0x7b, 0x22, 0xff, 0x22, 0x7d]), 'not valid UTF-8'],
     ['an incomplete UTF-8 sequence', Buffer.from([0x7b, 0x22, 0xc3, 0x22, 0x7d]), 'not valid UTF-8'],
-  ])('rejects %s', (_what, text, problem) => {
+  ])('rejects %s', (_description, text, problem) => {
     expect(parseVendorJson(text)).toEqual({ ok: false, isJson: false, problem })
   })
 
@@ -105,14 +107,14 @@ describe('parseVendorJson', () => {
     ['a duplicate key inside an array', '[{"a":1,"a":2}]', 'a key comes twice', undefined],
     ['nesting just over the limit', `{"a":${'['.repeat(64)}${']'.repeat(64)}}`, 'nested deeper than 64', undefined],
     ['extreme nesting', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'nested deeper than 64', undefined],
-  ])('reports %s as valid but unsupported JSON', (_what, text, problem, value) => {
+  ])('reports %s as valid but unsupported JSON', (_description, text, problem, value) => {
     expect(parseVendorJson(text)).toEqual({ ok: false, isJson: true, problem, ...(value !== undefined && { value }) })
   })
 
   it('agrees with JSON.parse on what is valid JSON', () => {
-    const pieces = fc.constantFrom('{', '}', '[', ']', '"a"', ':', ',', '1', 'null', ' ', '{"a":1,"a":1}', '01', '"\\u00', 'tru')
+    const fragments = fc.constantFrom('{', '}', '[', ']', '"a"', ':', ',', '1', 'null', ' ', '{"a":1,"a":1}', '01', '"\\u00', 'tru')
     fc.assert(
-      fc.property(fc.array(pieces, { minLength: 1, maxLength: 8 }), (parts) => {
+      fc.property(fc.array(fragments, { minLength: 1, maxLength: 8 }), (parts) => {
         const text = parts.join('')
         const parsed = parseVendorJson(text)
         expect(parsed.ok || parsed.isJson).toBe(isJson(text))

@@ -5,16 +5,16 @@ import { startClient } from './support/client.js'
 import * as samples from './support/samples.js'
 
 const { withFields, withInfoFields } = samples
-const received = { occurredAt: receivedAt, timeSource: 'received' }
+const receiptTimeFallback = { occurredAt: receivedAt, timeSource: 'received' }
 const now = Date.parse(receivedAt)
-const iso = (ms: number): string => new Date(ms).toISOString()
+const toIso = (ms: number): string => new Date(ms).toISOString()
 /** Serializes a body and replaces the `"@"` placeholder with raw JSON that `JSON.stringify` could not produce. */
 const withRawJson = (body: object, json: string): string => JSON.stringify(body).replace('"@"', json)
 const readTimes = (body: string | object, at = receivedAt) => {
   const { occurredAt, timeSource, claimedAt, ignored } = translateToFact(body, { receivedAt: at })
   return { occurredAt, timeSource, ...(claimedAt !== undefined && { claimedAt }), ignored }
 }
-const everyCommand = [
+const allSamples = [
   samples.created,
   samples.updated,
   samples.ownerChanged,
@@ -52,18 +52,18 @@ describe('parsing EventTime', () => {
     ['"Thu, 04 Sep 2025 11:41:01 GMT"', '2025-09-04T11:41:01.000Z'],
     ['"04/Sep/2025:19:41:01 +0800"', '2025-09-04T11:41:01.000Z'],
   ])('parses %s for every callback type', (json, occurredAt) => {
-    for (const sample of everyCommand) {
+    for (const sample of allSamples) {
       expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({
         occurredAt,
         timeSource: 'eventTime',
         ignored: [],
       })
     }
-    const inside = withRawJson(
+    const bodyWithNestedTime = withRawJson(
       withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined }),
       json,
     )
-    expect(readTimes(inside)).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
+    expect(readTimes(bodyWithNestedTime)).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
   })
 
   it.each([
@@ -85,14 +85,20 @@ describe('parsing EventTime', () => {
     '"2025-09-04T25:41:01Z"',
     '"04/09/2025 11:41:01"',
   ])('ignores %s and falls back to CreateTime or the receipt time', (json) => {
-    for (const sample of everyCommand.slice(1)) {
-      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
+    for (const sample of allSamples.slice(1)) {
+      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({
+        ...receiptTimeFallback,
+        ignored: ['EventTime'],
+      })
     }
     const created = { occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' }
     expect(readTimes(withRawJson(withFields(samples.created, { EventTime: '@' }), json))).toEqual({ ...created, ignored: ['EventTime'] })
-    expect(readTimes(withRawJson(withFields(noCreateTime, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
-    const inside = withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined })
-    expect(readTimes(withRawJson(inside, json))).toEqual({ ...created, ignored: ['RoomInfo.EventTime'] })
+    expect(readTimes(withRawJson(withFields(noCreateTime, { EventTime: '@' }), json))).toEqual({
+      ...receiptTimeFallback,
+      ignored: ['EventTime'],
+    })
+    const bodyWithNestedTime = withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined })
+    expect(readTimes(withRawJson(bodyWithNestedTime, json))).toEqual({ ...created, ignored: ['RoomInfo.EventTime'] })
   })
 
   it('uses the value in RoomInfo if the top-level value is invalid', () => {
@@ -115,7 +121,7 @@ describe('parsing CreateTime', () => {
   })
 
   it.each(['0', '"0"', '-5', '""', '"then"', '[]', '1.5'])('ignores %s and falls back to the receipt time', (json) => {
-    expect(readTimes(withoutEventTime(json))).toEqual({ ...received, ignored: ['RoomInfo.CreateTime'] })
+    expect(readTimes(withoutEventTime(json))).toEqual({ ...receiptTimeFallback, ignored: ['RoomInfo.CreateTime'] })
   })
 
   it.each(['0', '"1703589922"', '1703589922780', '"then"'])('ignores the value when EventTime is valid (CreateTime: %s)', (json) => {
@@ -140,8 +146,8 @@ describe('parsing CreateTime', () => {
 
 describe('the plausibility check for timestamps', () => {
   it.each([
-    ['just over a minute after receipt', String(now + maxVendorClockLeadMs + 1), iso(now + maxVendorClockLeadMs + 1)],
-    ['an hour after receipt', String(now + 3_600_000), iso(now + 3_600_000)],
+    ['just over a minute after receipt', String(now + maxVendorClockLeadMs + 1), toIso(now + maxVendorClockLeadMs + 1)],
+    ['an hour after receipt', String(now + 3_600_000), toIso(now + 3_600_000)],
     ['a millisecond before 2015', String(Date.parse(earliestPlausibleTime) - 1), '2014-12-31T23:59:59.999Z'],
     ['of 1', '1', '1970-01-01T00:00:01.000Z'],
     ['that is the smallest value read as milliseconds', '100000000000', '1973-03-03T09:46:40.000Z'],
@@ -154,21 +160,25 @@ describe('the plausibility check for timestamps', () => {
     ['whose offset puts it after the year 9999', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
     ['that overflows to Infinity', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
-  ])('falls back to the receipt time for a timestamp %s, and keeps the reported time in claimedAt', (_what, json, claimedAt) => {
-    for (const sample of everyCommand) {
-      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
+  ])('falls back to the receipt time for a timestamp %s, and keeps the reported time in claimedAt', (_description, json, claimedAt) => {
+    for (const sample of allSamples) {
+      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({
+        ...receiptTimeFallback,
+        claimedAt,
+        ignored: [],
+      })
     }
     const created = withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined })
-    expect(readTimes(withRawJson(created, json))).toEqual({ ...received, claimedAt, ignored: [] })
+    expect(readTimes(withRawJson(created, json))).toEqual({ ...receiptTimeFallback, claimedAt, ignored: [] })
   })
 
   it.each([
     ['a minute after receipt', now + maxVendorClockLeadMs],
     ['at the beginning of 2015', Date.parse(earliestPlausibleTime)],
     ['at receipt', now],
-  ])('treats an EventTime %s as plausible', (_what, EventTime) => {
+  ])('treats an EventTime %s as plausible', (_description, EventTime) => {
     expect(readTimes(withFields(samples.ownerChanged, { EventTime }))).toEqual({
-      occurredAt: iso(EventTime),
+      occurredAt: toIso(EventTime),
       timeSource: 'eventTime',
       ignored: [],
     })
@@ -176,28 +186,28 @@ describe('the plausibility check for timestamps', () => {
 
   it('compares the timestamp with the time at which the callback was received', () => {
     const body = withFields(samples.ownerChanged, { EventTime: now })
-    expect(readTimes(body, iso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
-    expect(readTimes(body, iso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })
+    expect(readTimes(body, toIso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
+    expect(readTimes(body, toIso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })
     expect(readTimes(body, '2026-03-26T17:00:00+01:00')).toMatchObject({ occurredAt: '2026-03-26T16:00:00.000Z', claimedAt: receivedAt })
   })
 
   it('does not fall back to CreateTime when EventTime is implausible', () => {
     const body = withFields(samples.created, { EventTime: 1 })
-    expect(readTimes(body)).toEqual({ ...received, claimedAt: '1970-01-01T00:00:01.000Z', ignored: [] })
+    expect(readTimes(body)).toEqual({ ...receiptTimeFallback, claimedAt: '1970-01-01T00:00:01.000Z', ignored: [] })
   })
 })
 
 describe('an imported callback without a receipt time', () => {
-  const imported = (body: object) => translate(body, { receivedFrom: 'import' })
+  const translateImport = (body: object) => translate(body, { receivedFrom: 'import' })
 
   it('uses the time in its body', () => {
-    expect(imported(withFields(samples.ownerChanged, { EventTime: now }))).toMatchObject({ fact: { occurredAt: receivedAt } })
-    expect(imported(withFields(samples.created, { EventTime: 'soon' }))).toMatchObject({ fact: { timeSource: 'createTime' } })
+    expect(translateImport(withFields(samples.ownerChanged, { EventTime: now }))).toMatchObject({ fact: { occurredAt: receivedAt } })
+    expect(translateImport(withFields(samples.created, { EventTime: 'soon' }))).toMatchObject({ fact: { timeSource: 'createTime' } })
   })
 
   it.each([undefined, 'soon', 0, 1, now + maxVendorClockLeadMs + 1])('is rejected if its EventTime is %s', (EventTime) => {
-    for (const sample of everyCommand.slice(1)) {
-      expect(imported(withFields(sample, { EventTime }))).toEqual({ kind: 'refused', why: expect.stringMatching(/^without a time/) })
+    for (const sample of allSamples.slice(1)) {
+      expect(translateImport(withFields(sample, { EventTime }))).toEqual({ kind: 'refused', why: expect.stringMatching(/^without a time/) })
     }
   })
 })
@@ -206,8 +216,8 @@ describe('isPlausibleTime', () => {
   it('accepts timestamps between the start of 2015 and one minute after the callback was received', () => {
     expect(isPlausibleTime(earliestPlausibleTime, receivedAt)).toBe(true)
     expect(isPlausibleTime('2014-12-31T23:59:59.999Z', receivedAt)).toBe(false)
-    expect(isPlausibleTime(iso(now + maxVendorClockLeadMs), receivedAt)).toBe(true)
-    expect(isPlausibleTime(iso(now + maxVendorClockLeadMs + 1), receivedAt)).toBe(false)
+    expect(isPlausibleTime(toIso(now + maxVendorClockLeadMs), receivedAt)).toBe(true)
+    expect(isPlausibleTime(toIso(now + maxVendorClockLeadMs + 1), receivedAt)).toBe(false)
     expect(isPlausibleTime('9999-12-31T23:59:59.999Z', receivedAt)).toBe(false)
   })
 })

@@ -3,14 +3,14 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createRateLimiter, type PermitWaitResult } from '../src/client/rate-limiter.js'
 
 const maxWaitMs = 2000
-const never = new AbortController().signal
+const neverAborted = new AbortController().signal
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 /** Simulates callers that arrive at the given times (in milliseconds), and records when each was admitted and how each call ended. */
 const simulate = async (perSecond: number, callers: readonly { readonly at: number; readonly background: boolean }[]) => {
-  const limiter = createRateLimiter(perSecond, maxWaitMs, never)
+  const limiter = createRateLimiter(perSecond, maxWaitMs, neverAborted)
   const startedAt = performance.now()
   const admitted: { readonly at: number; readonly background: boolean; readonly waited: number }[] = []
   const outcomes: Promise<PermitWaitResult | 'refused'>[] = []
@@ -72,14 +72,14 @@ describe('the rate limiter', () => {
   })
 
   it('immediately rejects a call that would wait too long, and says when to retry', async () => {
-    const limiter = createRateLimiter(10, maxWaitMs, never)
+    const limiter = createRateLimiter(10, maxWaitMs, neverAborted)
     const admissions = Array.from({ length: 30 }, () => limiter.reserve(false))
-    const refused = admissions.flatMap((admission) => (admission.permit ? [] : [admission.retryAfterMs]))
-    expect(refused).toHaveLength(10)
-    for (const ms of refused) {
+    const retryDelays = admissions.flatMap((admission) => (admission.permit ? [] : [admission.retryAfterMs]))
+    expect(retryDelays).toHaveLength(10)
+    for (const ms of retryDelays) {
       expect(ms).toBeGreaterThan(maxWaitMs)
     }
-    // A released slot becomes available to the next caller, and releasing it twice frees only one.
+    // A released slot becomes available to the next caller, and releasing a permit twice frees only one slot.
     admissions[0]!.permit!.release()
     admissions[0]!.permit!.release()
     expect(limiter.reserve(false).permit).toBeDefined()
@@ -87,36 +87,36 @@ describe('the rate limiter', () => {
   })
 
   it('serves foreground calls first, and times out background calls', async () => {
-    const limiter = createRateLimiter(10, maxWaitMs, never)
+    const limiter = createRateLimiter(10, maxWaitMs, neverAborted)
     const order: string[] = []
     const take = (name: string, background: boolean) =>
       limiter
         .reserve(background)
         .permit!.take()
         .then((outcome) => void order.push(`${name} ${outcome}`))
-    const all = [take('first', true), take('drift', true), take('admin', false), take('again', false)]
+    const calls = [take('first', true), take('drift', true), take('admin', false), take('again', false)]
     await vi.advanceTimersByTimeAsync(1000)
-    await Promise.all(all)
+    await Promise.all(calls)
     expect(order).toEqual(['first go', 'admin go', 'again go', 'drift go'])
 
     for (let n = 0; n < 10; n += 1) {
       void limiter.reserve(false).permit?.take()
     }
-    const late = take('late', true)
+    const lateCall = take('late', true)
     for (let n = 0; n < 40; n += 1) {
       void limiter.reserve(false).permit?.take()
       await vi.advanceTimersByTimeAsync(60)
     }
-    await late
+    await lateCall
     expect(order.at(-1)).toBe('late late')
   })
 
   it('cancels all waiting calls when its signal is aborted', async () => {
-    const cut = new AbortController()
-    const limiter = createRateLimiter(1, maxWaitMs, cut.signal)
+    const abortController = new AbortController()
+    const limiter = createRateLimiter(1, maxWaitMs, abortController.signal)
     const [first, second] = [limiter.reserve(false).permit!.take(), limiter.reserve(false).permit!.take()]
     expect(await first).toBe('go')
-    cut.abort()
+    abortController.abort()
     expect(await second).toBe('cut')
     expect(await limiter.reserve(false).permit!.take()).toBe('cut')
   })

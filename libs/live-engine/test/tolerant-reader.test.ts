@@ -8,7 +8,7 @@ const { withFields, withInfoFields } = samples
 const destroyed = samples.destroyedInProduction
 
 /** Each case has a RoomInfo field, its raw JSON value, our name for it, and the parsed value (undefined if it is ignored). */
-const values: readonly (readonly [field: string, json: string, ours: string, read: unknown])[] = [
+const fieldCases: readonly (readonly [field: string, json: string, ours: string, read: unknown])[] = [
   ['MaxMemberCount', '"300"', 'maxMemberCount', 300],
   ['MaxMemberCount', '"-1"', 'maxMemberCount', -1],
   ['MaxMemberCount', '"007"', 'maxMemberCount', 7],
@@ -64,15 +64,15 @@ const values: readonly (readonly [field: string, json: string, ours: string, rea
   ['CustomInfo', '{"a":1}', 'customInfo', undefined],
 ]
 
-const withInfo = (sample: string, field: string, json: string): string =>
+const withRawInfoField = (sample: string, field: string, json: string): string =>
   JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
 describe('the parser, given an optional field with an undocumented type', () => {
-  it.each(values)(
+  it.each(fieldCases)(
     'converts the callback field %s to its documented type, or ignores it if the value is ambiguous (value: %s)',
     (field, json, ourName, expected) => {
       for (const sample of [samples.created, samples.updated, destroyed]) {
-        const { fact, ignored } = translateToFact(withInfo(sample, field, json))
+        const { fact, ignored } = translateToFact(withRawInfoField(sample, field, json))
         const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
         const info = (data.info ?? data.lastInfo)!
         expect(info[ourName]).toEqual(expected)
@@ -82,14 +82,14 @@ describe('the parser, given an optional field with an undocumented type', () => 
     },
   )
 
-  it.each(values)(
+  it.each(fieldCases)(
     'parses the field %s identically in get_room_info responses and in callbacks (value: %s)',
     async (field, json, ourName, expected) => {
-      const answer = (response: ServerResponse): void =>
+      const respond = (response: ServerResponse): void =>
         void response.end(
           `{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","Owner_Account":"anna","${field}":${json}}}}`,
         )
-      const { live } = await startClient([answer])
+      const { live } = await startClient([respond])
       expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({
         outcome: 'ok',
         room: { roomId: 'r', owner: 'anna', info: expected === undefined ? {} : { [ourName]: expected } },
@@ -113,9 +113,9 @@ describe('the parser, given an optional field with an undocumented type', () => 
   })
 
   it('reports each ignored field once and keeps the valid ones', () => {
-    const off = { TakeSeatMode: 1, IsMessageDisabled: 0, Category: 'a', Owner_Account: {}, ViewCount: 'x', CoverURL: null }
+    const invalidFields = { TakeSeatMode: 1, IsMessageDisabled: 0, Category: 'a', Owner_Account: {}, ViewCount: 'x', CoverURL: null }
     const body = { Operator_Account: ['root'], EventType: 7, Statistic: [], EventTime: 'noon' }
-    const { fact, ignored, actor } = translateToFact(withFields(JSON.stringify(withInfoFields(destroyed, off)), body))
+    const { fact, ignored, actor } = translateToFact(withFields(JSON.stringify(withInfoFields(destroyed, invalidFields)), body))
     expect(ignored.toSorted()).toEqual(
       [
         'EventTime',
@@ -137,7 +137,7 @@ describe('the parser, given an optional field with an undocumented type', () => 
   })
 
   it('treats a null field as absent and does not report it as ignored', () => {
-    const nothing = {
+    const nullFields = {
       RoomName: null,
       MaxMemberCount: null,
       IsMessageDisabled: null,
@@ -146,7 +146,7 @@ describe('the parser, given an optional field with an undocumented type', () => 
       TakeSeatMode: null,
     }
     const { fact, ignored } = translateToFact(
-      withFields(JSON.stringify(withInfoFields(samples.created, nothing)), { Operator_Account: null }),
+      withFields(JSON.stringify(withInfoFields(samples.created, nullFields)), { Operator_Account: null }),
     )
     expect(ignored).toEqual([])
     expect(Object.keys((fact.data as { info: object }).info)).not.toContain('roomName')
@@ -159,57 +159,60 @@ describe('the parser, given an optional field with an undocumented type', () => 
 })
 
 describe('the callback parser, given required fields in other formats', () => {
-  const adminsOf = (Admin_Account: unknown, opType: unknown = 'add') =>
+  const parseAdminChange = (Admin_Account: unknown, opType: unknown = 'add') =>
     translateToFact(withFields(samples.adminsChanged, { Admin_Account, opType })).fact.data as unknown as {
       admins: string[]
       change: string
     }
 
   it('accepts admins as a string, a number, or a list of either', () => {
-    expect(adminsOf('anna').admins).toEqual(['anna'])
-    expect(adminsOf(436).admins).toEqual(['436'])
-    expect(adminsOf(['anna', 436]).admins).toEqual(['anna', '436'])
-    const bare = samples.adminsChanged.replace('["user1","user2"]', '144115216631667826')
-    expect(translateToFact(bare).fact.data).toMatchObject({ admins: ['144115216631667826'] })
+    expect(parseAdminChange('anna').admins).toEqual(['anna'])
+    expect(parseAdminChange(436).admins).toEqual(['436'])
+    expect(parseAdminChange(['anna', 436]).admins).toEqual(['anna', '436'])
+    const bodyWithUnquotedNumber = samples.adminsChanged.replace('["user1","user2"]', '144115216631667826')
+    expect(translateToFact(bodyWithUnquotedNumber).fact.data).toMatchObject({ admins: ['144115216631667826'] })
   })
 
   it('accepts opType or OpType, with a value in any letter case', () => {
-    expect(adminsOf('anna', 'ADD').change).toBe('add')
-    expect(adminsOf('anna', 'Delete').change).toBe('delete')
+    expect(parseAdminChange('anna', 'ADD').change).toBe('add')
+    expect(parseAdminChange('anna', 'Delete').change).toBe('delete')
     expect(translateToFact(withFields(samples.adminsChanged, { opType: undefined, OpType: 'DELETE' })).fact.data).toHaveProperty(
       'change',
       'delete',
     )
-    const both = translateToFact(withFields(samples.adminsChanged, { opType: 1, OpType: 'delete' }))
-    expect([both.fact.data, both.ignored]).toEqual([expect.objectContaining({ change: 'delete' }), ['opType']])
+    const resultWithBothFields = translateToFact(withFields(samples.adminsChanged, { opType: 1, OpType: 'delete' }))
+    expect([resultWithBothFields.fact.data, resultWithBothFields.ignored]).toEqual([
+      expect.objectContaining({ change: 'delete' }),
+      ['opType'],
+    ])
   })
 
   it('accepts numeric metadata keys, and a single key that is not in a list', () => {
-    const keysOf = (Keys: unknown) =>
+    const parseKeys = (Keys: unknown) =>
       (translateToFact(withFields(samples.metadataDeleted, { Keys })).fact.data as unknown as { keys: string[] }).keys
-    expect(keysOf('a')).toEqual(['a'])
-    expect(keysOf(5)).toEqual(['5'])
-    expect(keysOf(['a', 5, ''])).toEqual(['a', '5', ''])
+    expect(parseKeys('a')).toEqual(['a'])
+    expect(parseKeys(5)).toEqual(['5'])
+    expect(parseKeys(['a', 5, ''])).toEqual(['a', '5', ''])
   })
 
   it('accepts a metadata entry that is not in a list, converts non-string values, and reports unreadable entries as ignored', () => {
-    const setBy = (Metadata: unknown) => {
+    const parseMetadata = (Metadata: unknown) => {
       const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
       return [(fact.data as { entries: object }).entries, ignored.toSorted()]
     }
-    expect(setBy({ Key: 'a', Value: 'b' })).toEqual([{ a: 'b' }, []])
-    expect(setBy([{ Key: 7, Value: 5 }])).toEqual([{ 7: '5' }, []])
-    const short = [
+    expect(parseMetadata({ Key: 'a', Value: 'b' })).toEqual([{ a: 'b' }, []])
+    expect(parseMetadata([{ Key: 7, Value: 5 }])).toEqual([{ 7: '5' }, []])
+    const validEntries = [
       { Key: 'a', Value: -5 },
       { Key: 'b', Value: '' },
     ]
-    expect(setBy(short)).toEqual([{ a: '-5', b: '' }, []])
-    expect(setBy([])).toEqual([{}, []])
-    expect(setBy([{ Key: 'a' }, { Key: 'b', Value: 'c' }, { Key: 'd', Value: null }])).toEqual([
+    expect(parseMetadata(validEntries)).toEqual([{ a: '-5', b: '' }, []])
+    expect(parseMetadata([])).toEqual([{}, []])
+    expect(parseMetadata([{ Key: 'a' }, { Key: 'b', Value: 'c' }, { Key: 'd', Value: null }])).toEqual([
       { b: 'c' },
       ['Metadata[0].Value', 'Metadata[2].Value'],
     ])
-    const mixed = [
+    const mixedEntries = [
       { Key: 'a', Value: ['x'] },
       { Key: 'b', Value: 'c' },
       { Value: 'd' },
@@ -219,15 +222,15 @@ describe('the callback parser, given required fields in other formats', () => {
       null,
     ]
     const ignoredPaths = ['Metadata[0].Value', 'Metadata[2].Key', 'Metadata[3]', 'Metadata[4].Value', 'Metadata[5].Key', 'Metadata[6]']
-    expect(setBy(mixed)).toEqual([{ b: 'c' }, ignoredPaths])
+    expect(parseMetadata(mixedEntries)).toEqual([{ b: 'c' }, ignoredPaths])
     expect(
-      setBy([
+      parseMetadata([
         { Key: 'a', Value: true },
         { Key: 'b', Value: 1.5 },
       ]),
     ).toEqual([{ a: 'true', b: '1.5' }, []])
-    const bare = samples.metadataSet.replace('"value1"', '144115216631667826')
-    expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
+    const bodyWithUnquotedNumber = samples.metadataSet.replace('"value1"', '144115216631667826')
+    expect(translateToFact(bodyWithUnquotedNumber).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
   it('skips invalid metadata entries, and reports at most 100 of the skipped entries', () => {
@@ -250,7 +253,7 @@ describe('the callback parser, given required fields in other formats', () => {
     ['empty', '', []],
     ['a number', 7, ['EventType']],
     ['a list', ['DestroyByUser'], ['EventType']],
-  ])("sets the cause to null when a room destruction callback's EventType is %s", (_what, EventType, ignoredPaths) => {
+  ])("sets the cause to null when a room destruction callback's EventType is %s", (_description, EventType, ignoredPaths) => {
     const { fact, ignored } = translateToFact(withFields(destroyed, { EventType }))
     expect(fact.data).toHaveProperty('cause', null)
     expect(ignored).toEqual(ignoredPaths)

@@ -3,19 +3,19 @@ import { translateToFact, receivedAt, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
 
 const { withFields, withInfoFields } = samples
-const set = 'Live.CallbackAfterSetMetadata'
-const del = 'Live.CallbackAfterDelMetadata'
+const setCommand = 'Live.CallbackAfterSetMetadata'
+const deleteCommand = 'Live.CallbackAfterDelMetadata'
 
 describe('the callback parser, given inconsistent vendor callbacks', () => {
-  it('handles an EventTime that is at the top level, inside RoomInfo, or missing', () => {
-    const inside = withFields(createdWithInfo({ EventTime: 1703589922999 }), { EventTime: undefined })
-    expect(translateToFact(inside)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime' })
-    const both = withInfoFields(samples.created, { EventTime: 1703589922999 })
-    expect(translateToFact(both)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
-    const nowhere = withFields(samples.created, { EventTime: undefined })
-    expect(translateToFact(nowhere)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' })
-    const neither = withFields(createdWithInfo({ CreateTime: undefined }), { EventTime: null })
-    expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
+  it('prefers the top-level EventTime, then the EventTime in RoomInfo, then CreateTime, then the receipt time', () => {
+    const nestedTimeOnly = withFields(createdWithInfo({ EventTime: 1703589922999 }), { EventTime: undefined })
+    expect(translateToFact(nestedTimeOnly)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime' })
+    const bothTimes = withInfoFields(samples.created, { EventTime: 1703589922999 })
+    expect(translateToFact(bothTimes)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
+    const createTimeOnly = withFields(samples.created, { EventTime: undefined })
+    expect(translateToFact(createTimeOnly)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' })
+    const noTimes = withFields(createdWithInfo({ CreateTime: undefined }), { EventTime: null })
+    expect(translateToFact(noTimes)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
   it('uses the receipt time and a stable event ID when EventTime is missing, except for room creation callbacks', () => {
@@ -51,14 +51,14 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
   })
 
   it('accepts accounts as strings or as numbers of any size', () => {
-    for (const [written, meant] of [
+    for (const [accountJson, expectedAccount] of [
       ['144115233775727695', '144115233775727695'],
       ['10100015411', '10100015411'],
       ['"user1"', 'user1'],
     ] as const) {
-      const { fact, actor } = translateToFact(samples.created.replace('"user3"', written).replace('"admin"', written))
-      expect(fact.data).toHaveProperty('owner', meant)
-      expect(actor.id).toBe(meant)
+      const { fact, actor } = translateToFact(samples.created.replace('"user3"', accountJson).replace('"admin"', accountJson))
+      expect(fact.data).toHaveProperty('owner', expectedAccount)
+      expect(actor.id).toBe(expectedAccount)
     }
     const transfer = samples.ownerChanged.replace('"user2"', '144115216631667826').replace('"user1"', '144115216631667827')
     expect(translateToFact(transfer).fact.data).toMatchObject({ from: '144115216631667827', to: '144115216631667826' })
@@ -72,16 +72,25 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
   })
 
   it('accepts a room destruction callback whose RoomInfo, Statistic, or Category is missing or empty', () => {
-    const bare = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: '436', EventType: 'DestroyBySystem', EventTime: 1756986061775 }
-    for (const body of [bare, { ...bare, RoomInfo: null, Statistic: null }, { ...bare, RoomInfo: '', Statistic: '' }]) {
+    const minimalBody = {
+      CallbackCommand: 'Live.CallbackAfterDestroyRoom',
+      RoomId: '436',
+      EventType: 'DestroyBySystem',
+      EventTime: 1756986061775,
+    }
+    for (const body of [
+      minimalBody,
+      { ...minimalBody, RoomInfo: null, Statistic: null },
+      { ...minimalBody, RoomInfo: '', Statistic: '' },
+    ]) {
       expect(translateToFact(body).fact.data).toEqual({ roomId: '436', cause: 'DestroyBySystem' })
     }
-    expect(translateToFact({ ...bare, RoomInfo: { Category: null }, Statistic: {} }).fact.data).toEqual({
+    expect(translateToFact({ ...minimalBody, RoomInfo: { Category: null }, Statistic: {} }).fact.data).toEqual({
       roomId: '436',
       cause: 'DestroyBySystem',
       lastInfo: {},
     })
-    expect(translateToFact({ ...bare, Statistic: { TotalViewers: 7 } }).fact.data).toHaveProperty('statistics', { totalViewers: 7 })
+    expect(translateToFact({ ...minimalBody, Statistic: { TotalViewers: 7 } }).fact.data).toHaveProperty('statistics', { totalViewers: 7 })
   })
 
   it('preserves an undocumented reason for destroying a room', () => {
@@ -93,12 +102,12 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
 
   it('tells the set-metadata and delete-metadata callbacks apart by their fields, regardless of CallbackCommand', () => {
     for (const [queryCommand, bodyCommand] of [
-      [set, del],
-      [del, set],
-      [set, set],
-      [del, del],
-      [undefined, del],
-      [set, undefined],
+      [setCommand, deleteCommand],
+      [deleteCommand, setCommand],
+      [setCommand, setCommand],
+      [deleteCommand, deleteCommand],
+      [undefined, deleteCommand],
+      [setCommand, undefined],
     ]) {
       expect(
         translateToFact(withFields(samples.metadataDeleted, { CallbackCommand: bodyCommand }), { command: queryCommand }).fact.type,
@@ -110,16 +119,16 @@ describe('the callback parser, given inconsistent vendor callbacks', () => {
   })
 
   it("uses the body's CallbackCommand when both metadata lists are present, and ignores a null list", () => {
-    const both = { Keys: ['a'], Metadata: [{ Key: 'b', Value: '' }] }
-    expect(translateToFact(withFields(samples.metadataDeleted, both)).fact.type).toBe('RoomMetadataDeleted')
-    expect(translateToFact(withFields(samples.metadataSet, both)).fact.type).toBe('RoomMetadataSet')
+    const bothLists = { Keys: ['a'], Metadata: [{ Key: 'b', Value: '' }] }
+    expect(translateToFact(withFields(samples.metadataDeleted, bothLists)).fact.type).toBe('RoomMetadataDeleted')
+    expect(translateToFact(withFields(samples.metadataSet, bothLists)).fact.type).toBe('RoomMetadataSet')
     expect(translateToFact(withFields(samples.metadataDeleted, { Metadata: null })).fact.type).toBe('RoomMetadataDeleted')
     expect(translateToFact(withFields(samples.metadataSet, { Keys: null })).fact.type).toBe('RoomMetadataSet')
   })
 
   it('generates the same event ID whether the query string names the set-metadata or the delete-metadata callback', () => {
-    expect(translateToFact(samples.metadataDeleted, { command: set }).id).toBe(
-      translateToFact(samples.metadataDeleted, { command: del }).id,
+    expect(translateToFact(samples.metadataDeleted, { command: setCommand }).id).toBe(
+      translateToFact(samples.metadataDeleted, { command: deleteCommand }).id,
     )
   })
 

@@ -36,22 +36,22 @@ describe('the event ID of a callback', () => {
     ['a byte order mark', `\uFEFF${samples.ownerChanged}`],
     ['escapes', samples.ownerChanged.replaceAll('user', String.raw`\u0075ser`).replace('"RoomId"', String.raw`"\u0052oomId"`)],
     ['an exponent', samples.ownerChanged.replace('1703589922780', '1.70358992278e12')],
-  ])('is unchanged if the body is reserialized with %s', (_what, body) => {
-    const again = translateToFact(body)
-    expect(again.callback.bodySha256).not.toBe(callback.bodySha256)
-    expect(again.id).toBe(id)
-    expect(again.callback.contentSha256).toBe(callback.contentSha256)
+  ])('is unchanged if the body is reserialized with %s', (_description, body) => {
+    const reserialized = translateToFact(body)
+    expect(reserialized.callback.bodySha256).not.toBe(callback.bodySha256)
+    expect(reserialized.id).toBe(id)
+    expect(reserialized.callback.contentSha256).toBe(callback.contentSha256)
   })
 
   it('is the same for escaped and unescaped characters, including in a __proto__ key', () => {
-    const written = withFields(samples.metadataSet, { Metadata: [{ Key: 'é/', Value: 'é' }] })
-    const text = JSON.stringify(written).replace('"EventTime"', '"__proto__":{"b":[1,{"d":2,"c":3}],"a":1},"EventTime"')
-    const other = text
+    const body = withFields(samples.metadataSet, { Metadata: [{ Key: 'é/', Value: 'é' }] })
+    const text = JSON.stringify(body).replace('"EventTime"', '"__proto__":{"b":[1,{"d":2,"c":3}],"a":1},"EventTime"')
+    const escapedText = text
       .replace(/é/g, String.raw`\u00e9`)
       .replace('{"d":2,"c":3}', '{"c":3,"d":2}')
       .replace('__proto__', String.raw`\u005f_proto__`)
-    expect(other).not.toBe(text)
-    expect(translateToFact(other).id).toBe(translateToFact(text).id)
+    expect(escapedText).not.toBe(text)
+    expect(translateToFact(escapedText).id).toBe(translateToFact(text).id)
     expect(translateToFact(text.replace('"c":3', '"c":4')).id).not.toBe(translateToFact(text).id)
     expect(translateToFact(text.replace('"__proto__":', '"__proto_":')).id).not.toBe(translateToFact(text).id)
   })
@@ -79,12 +79,12 @@ describe('the event ID of a callback', () => {
   })
 
   it('does not depend on key order or indentation', () => {
-    const anything = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
+    const anyObject = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
     fc.assert(
-      fc.property(anything, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
+      fc.property(anyObject, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
         const body = withFields(samples.ownerChanged, { Extra: extra })
-        const again = JSON.stringify(reverseKeys(body), null, indent)
-        expect(translateToFact(again).id).toBe(translateToFact(body).id)
+        const reserializedBody = JSON.stringify(reverseKeys(body), null, indent)
+        expect(translateToFact(reserializedBody).id).toBe(translateToFact(body).id)
       }),
       { numRuns: 500 },
     )
@@ -96,27 +96,29 @@ describe('the event ID of a callback', () => {
   })
 })
 
-const inside = withFields(JSON.stringify(samples.withInfoFields(samples.created, { EventTime: 1703589922999 })), { EventTime: undefined })
+const bodyWithNestedTime = withFields(JSON.stringify(samples.withInfoFields(samples.created, { EventTime: 1703589922999 })), {
+  EventTime: undefined,
+})
 
 describe('the legacy event ID of a callback', () => {
-  const legacyId = (body: string | object) => translateToFact(body).formerId?.()
+  const getLegacyId = (body: string | object) => translateToFact(body).formerId?.()
 
   it('depends on the exact bytes of the body', () => {
-    expect(legacyId(samples.ownerChanged)).toBe('e718f19a-d68b-5784-be43-0fce05080490')
-    expect(legacyId(`${samples.ownerChanged}\n`)).not.toBe('e718f19a-d68b-5784-be43-0fce05080490')
+    expect(getLegacyId(samples.ownerChanged)).toBe('e718f19a-d68b-5784-be43-0fce05080490')
+    expect(getLegacyId(`${samples.ownerChanged}\n`)).not.toBe('e718f19a-d68b-5784-be43-0fce05080490')
   })
 
-  // These are the legacy IDs of these exact bodies.
+  // A legacy ID depends on the exact bytes, so these bodies must not be reformatted.
   it.each([
     ['at top level', samples.created, '87c7178d-a843-5c3b-8020-40690d9c8a9e'],
-    ['inside RoomInfo', inside, '278bdc47-27cf-50d6-b041-7aacecfcc890'],
+    ['inside RoomInfo', bodyWithNestedTime, '278bdc47-27cf-50d6-b041-7aacecfcc890'],
     ['in both places', samples.withInfoFields(samples.created, { EventTime: 1703589922999 }), '0dff8dfa-a2b0-5102-a0af-41228bda0680'],
     ['omitted', withFields(samples.created, { EventTime: undefined }), 'c729b3eb-215f-503d-aad1-f011915d6aec'],
     ['set to null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
     ['in seconds', withFields(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
     ['next to a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
-  ])('matches the known value for a callback with EventTime %s', (_where, body, expectedId) => {
-    expect(legacyId(body)).toBe(expectedId)
+  ])('matches the known value for a callback with EventTime %s', (_description, body, expectedId) => {
+    expect(getLegacyId(body)).toBe(expectedId)
   })
 })
 

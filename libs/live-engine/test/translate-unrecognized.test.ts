@@ -55,7 +55,7 @@ describe('the callback parser, given missing or invalid required fields', () => 
     ['an unknown opType', withFields(samples.adminsChanged, { opType: 'promote' }), 'opType must be add or delete'],
     ['a numeric opType', withFields(samples.adminsChanged, { opType: 1 }), 'opType must be add or delete'],
     ['a missing opType', withFields(samples.adminsChanged, { opType: undefined }), 'opType must be add or delete'],
-  ])('reports %s as unrecognized and gives the reason', (_what, body, why) => {
+  ])('reports %s as unrecognized and gives the reason', (_description, body, why) => {
     const { CallbackCommand: command } = body as { CallbackCommand: string }
     expect(translate(body)).toEqual({ kind: 'unrecognised', command, why })
   })

@@ -6,7 +6,7 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 const claims = { sdkAppId: 1400000000, identifier: 'administrator', time: 1700000000, expire: 86400 }
-const atStart = claims.time * 1000
+const signedAtMs = claims.time * 1000
 
 const inflate = (userSig: string): string =>
   inflateSync(Buffer.from(userSig.replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '='), 'base64')).toString()
@@ -37,15 +37,15 @@ describe('UserSig', () => {
 
   it('is rejected for a wrong key, application, or identifier, or for tampered content', () => {
     const userSig = signUserSig({ ...claims, secretKey })
-    const expected = { secretKey, sdkAppId: claims.sdkAppId, identifier: claims.identifier, now: atStart }
+    const expected = { secretKey, sdkAppId: claims.sdkAppId, identifier: claims.identifier, now: signedAtMs }
     expect(verifyUserSig(userSig, expected)).toBe('ok')
     expect(verifyUserSig(userSig, { ...expected, secretKey: 'another' })).toBe('bad-signature')
     expect(verifyUserSig(userSig, { ...expected, sdkAppId: 1 })).toBe('sdkappid-mismatch')
     expect(verifyUserSig(userSig, { ...expected, identifier: 'someone' })).toBe('identifier-mismatch')
-    const signed = JSON.parse(inflate(userSig)) as object
-    expect(verifyUserSig(pack({ ...signed, 'TLS.expire': 86401 }), expected)).toBe('bad-signature')
-    expect(verifyUserSig(pack({ ...signed, 'TLS.sig': 'short' }), expected)).toBe('bad-signature')
-    expect(verifyUserSig(pack({ ...signed, 'TLS.userbuf': 'AAAA' }), expected)).toBe('bad-signature')
+    const signedContent = JSON.parse(inflate(userSig)) as object
+    expect(verifyUserSig(pack({ ...signedContent, 'TLS.expire': 86401 }), expected)).toBe('bad-signature')
+    expect(verifyUserSig(pack({ ...signedContent, 'TLS.sig': 'short' }), expected)).toBe('bad-signature')
+    expect(verifyUserSig(pack({ ...signedContent, 'TLS.userbuf': 'AAAA' }), expected)).toBe('bad-signature')
   })
 
   it.each([
@@ -67,7 +67,7 @@ describe('UserSig', () => {
       'a decompression bomb',
       pack({ 'TLS.ver': '2.0', 'TLS.identifier': 'x'.repeat(1_000_000), 'TLS.sig': '', 'TLS.sdkappid': 1, 'TLS.time': 1, 'TLS.expire': 1 }),
     ],
-  ])('is reported as malformed if it is %s', (_what, userSig) => {
+  ])('is reported as malformed if it is %s', (_description, userSig) => {
     expect(verifyUserSig(userSig, { secretKey, sdkAppId: 1, identifier: 'a', now: 0 })).toBe('malformed')
   })
 

@@ -5,22 +5,22 @@ import * as inBrowser from '../../src/crypto/browser.js'
 import * as inNode from '../../src/crypto/index.js'
 
 const bytes = fc.uint8Array({ maxLength: 300 })
-const hex = (some: Uint8Array | undefined): string | undefined => some && Buffer.from(some).toString('hex')
+const toHex = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString('hex')
 
 describe('the browser crypto implementation', () => {
   it('processes bytes in the same way as the Node implementation', () => {
     fc.assert(
       fc.property(bytes, bytes, (a, b) => {
-        expect(hex(inBrowser.sha256(a))).toBe(hex(inNode.sha256(a)))
-        expect(hex(inBrowser.createSha256Hasher().update(a).update('é').update(b).digest())).toBe(
-          hex(inNode.createSha256Hasher().update(a).update('é').update(b).digest()),
+        expect(toHex(inBrowser.sha256(a))).toBe(toHex(inNode.sha256(a)))
+        expect(toHex(inBrowser.createSha256Hasher().update(a).update('é').update(b).digest())).toBe(
+          toHex(inNode.createSha256Hasher().update(a).update('é').update(b).digest()),
         )
-        expect(hex(inBrowser.joinBytes([a, b]))).toBe(hex(inNode.joinBytes([a, b])))
+        expect(toHex(inBrowser.joinBytes([a, b]))).toBe(toHex(inNode.joinBytes([a, b])))
         expect(inBrowser.areBytesEqual(a, b)).toBe(inNode.areBytesEqual(a, b))
         expect(inBrowser.areBytesEqual(a, Uint8Array.from(a))).toBe(true)
         expect(inBrowser.decodeUtf8(a)).toBe(inNode.decodeUtf8(a))
         expect(inBrowser.toBase64(a)).toBe(inNode.toBase64(a))
-        expect(hex(inBrowser.decodeBase64(inBrowser.toBase64(a)))).toBe(hex(a))
+        expect(toHex(inBrowser.decodeBase64(inBrowser.toBase64(a)))).toBe(toHex(a))
       }),
     )
   })
@@ -28,28 +28,31 @@ describe('the browser crypto implementation', () => {
   it('processes strings in the same way as the Node implementation', () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('a', '\n', 'é', '事', '😀', '\uD800') }), (text) => {
-        expect(hex(inBrowser.encodeUtf8(text))).toBe(hex(inNode.encodeUtf8(text)))
+        expect(toHex(inBrowser.encodeUtf8(text))).toBe(toHex(inNode.encodeUtf8(text)))
         expect(inBrowser.decodeUtf8(inBrowser.encodeUtf8(`\uFEFF${text}`))).toBe(inNode.decodeUtf8(inNode.encodeUtf8(`\uFEFF${text}`)))
-        expect(hex(inBrowser.sha256(text))).toBe(hex(inNode.sha256(text)))
+        expect(toHex(inBrowser.sha256(text))).toBe(toHex(inNode.sha256(text)))
       }),
     )
     expect(inBrowser.decodeBase64('no base64!')).toBeUndefined()
   })
 
   it('accepts a signature only for the matching message and key', () => {
-    const [{ privateKey, publicKey }, other] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')]
+    const [{ privateKey, publicKey }, otherPair] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')]
     const body = inNode.encodeUtf8('a text\n')
     const signature = sign(null, body, privateKey)
     const altered = signature.with(7, signature[7]! ^ 1)
-    for (const form of [inNode, inBrowser] as const) {
-      const [key, otherKey] = [publicKey, other.publicKey].map((one) => form.importPublicKey(inNode.exportRawPublicKey(one)!) as never)
-      const isValid = (key: never, text: Uint8Array, by: Uint8Array): boolean => form.verifySignature(key, text, by)
+    for (const implementation of [inNode, inBrowser] as const) {
+      const [key, otherKey] = [publicKey, otherPair.publicKey].map(
+        (keyObject) => implementation.importPublicKey(inNode.exportRawPublicKey(keyObject)!) as never,
+      )
+      const isValid = (key: never, text: Uint8Array, signatureBytes: Uint8Array): boolean =>
+        implementation.verifySignature(key, text, signatureBytes)
       expect(isValid(key!, body, signature)).toBe(true)
       expect(isValid(otherKey!, body, signature)).toBe(false)
       expect(isValid(key!, inNode.encodeUtf8('a test\n'), signature)).toBe(false)
       expect(isValid(key!, body, altered)).toBe(false)
       expect(isValid(key!, body, signature.subarray(1))).toBe(false)
-      expect(hex(form.exportRawPublicKey(key!))).toBe(hex(inNode.exportRawPublicKey(publicKey)))
+      expect(toHex(implementation.exportRawPublicKey(key!))).toBe(toHex(inNode.exportRawPublicKey(publicKey)))
     }
   })
 })

@@ -18,18 +18,18 @@ import {
 } from './support/export-fixture.js'
 
 const signer = createSigner(generateKey())
-const before = buildEvents(24)
-const isOfRoom = (stream: string) => (event: RecordedEvent) => event.stream === stream
-const isEven = ({ revision }: RecordedEvent): boolean => revision % 2 === 0
-const events = withErasure(before, isEven)
+const originalEvents = buildEvents(24)
+const isInStream = (stream: string) => (event: RecordedEvent) => event.stream === stream
+const hasEvenRevision = ({ revision }: RecordedEvent): boolean => revision % 2 === 0
+const events = withErasure(originalEvents, hasEvenRevision)
 const ledger = createFakeLedger(events, signer)
 
-const readVerdictLines = async (of: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
-  const verdict = await of.verify(await of.export(filter))
+const readVerdictLines = async (sourceLedger: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
+  const verdict = await sourceLedger.verify(await sourceLedger.export(filter))
   return describeVerdict(verdict).map((sentence) => formatVerifierMessage(sentence))
 }
-const typesIn = (text: string): readonly string[] => rowsIn(text).map(({ content }) => content.type)
-const rowsIn = (text: string): ExportRow[] =>
+const listEventTypes = (text: string): readonly string[] => parseRows(text).map(({ content }) => content.type)
+const parseRows = (text: string): ExportRow[] =>
   text
     .trimEnd()
     .split('\n')
@@ -38,26 +38,26 @@ const rowsIn = (text: string): ExportRow[] =>
 
 describe('an export of a ledger with erased events', () => {
   it('verifies against earlier checkpoints, and reports how many events were erased and when', async () => {
-    const old = createFakeLedger(before, signer).checkpoint()
+    const old = createFakeLedger(originalEvents, signer).checkpoint()
     const text = await ledger.export()
     expect(text).toMatch(/^\{"roomLedgerExport":2,/)
     expect(await ledger.verify(text, { old })).toMatchObject({ ok: true, findings: [] })
     expect(await readVerdictLines(ledger)).toContain('12 events were erased on 2026-03-01.')
-    const { salt, erasure, content, leaf } = rowsIn(text)[0]!
+    const { salt, erasure, content, leaf } = parseRows(text)[0]!
     expect([salt, erasure, JSON.parse(leaf).commitment]).toEqual([
       undefined,
       (content.metadata['erasure'] as JsonObject)['id'],
-      JSON.parse(toMerkleLeaf(before[0]!).leaf).commitment,
+      JSON.parse(toMerkleLeaf(originalEvents[0]!).leaf).commitment,
     ])
   })
 
   it('is not affected by a later erasure of unrelated events', async () => {
-    const size = before.length
-    const earlier = createFakeLedger(
-      withErasure(before, () => false),
+    const size = originalEvents.length
+    const unaffectedLedger = createFakeLedger(
+      withErasure(originalEvents, () => false),
       signer,
     )
-    expect(await earlier.export({}, { size })).toBe(await createFakeLedger(before, signer).export())
+    expect(await unaffectedLedger.export({}, { size })).toBe(await createFakeLedger(originalEvents, signer).export())
   })
 
   it.each<[string, ExportFilter]>([
@@ -67,38 +67,38 @@ describe('an export of a ledger with erased events', () => {
     ['room and type', { roomId: 'r1', types: ['OwnerChanged'] }],
   ])('includes the records that document the erasure when filtered by %s', async (_, filter) => {
     const text = await ledger.export(filter)
-    expect(typesIn(text)).toContain('SubjectErased')
+    expect(listEventTypes(text)).toContain('SubjectErased')
     expect(await ledger.verify(text)).toMatchObject({ ok: true, findings: [] })
     expect((await readVerdictLines(ledger, filter)).join()).toMatch(/\d+ events were erased on 2026-03-01/)
   })
 
   it('omits the records that document the erasure if no erased event matches the filter', async () => {
     const filter = { account: 'account-4' }
-    expect(typesIn(await ledger.export(filter))).not.toContain('SubjectErased')
+    expect(listEventTypes(await ledger.export(filter))).not.toContain('SubjectErased')
     expect((await readVerdictLines(ledger, filter)).join()).not.toMatch('erased')
   })
 
   it('reports both erasures when the same events are erased twice', async () => {
-    const again = withErasure(events, isOfRoom('room-r1'), 2)
-    expect(again.some(({ type, metadata }) => type === 'SubjectErased' && metadata['salt'] === undefined)).toBe(true)
-    const notes = await readVerdictLines(createFakeLedger(again, signer))
+    const eventsErasedTwice = withErasure(events, isInStream('room-r1'), 2)
+    expect(eventsErasedTwice.some(({ type, metadata }) => type === 'SubjectErased' && metadata['salt'] === undefined)).toBe(true)
+    const notes = await readVerdictLines(createFakeLedger(eventsErasedTwice, signer))
     expect(notes).toContain('8 events were erased on 2026-03-01.')
     expect(notes).toContain('9 events were erased on 2026-03-02.')
-    const narrow = { roomId: 'r1', types: ['OwnerChanged'] }
-    expect((await readVerdictLines(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
+    const narrowFilter = { roomId: 'r1', types: ['OwnerChanged'] }
+    expect((await readVerdictLines(createFakeLedger(eventsErasedTwice, signer), narrowFilter))[0]).toMatch(/^Verified/)
   })
 
   it('reports the number of erased events per day, limited to the ten most recent days with erasures', async () => {
-    let many: readonly RecordedEvent[] = buildEvents(36)
+    let erasedEvents: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1) {
-      many = withErasure(
-        many,
+      erasedEvents = withErasure(
+        erasedEvents,
         ({ position }) => Number(position) % 12 === n - 1 && position < 36n,
         n,
         new Date(Date.UTC(2026, 0, n)).toISOString(),
       )
     }
-    const notes = (await readVerdictLines(createFakeLedger(many))).filter((note) => note.includes('erased'))
+    const notes = (await readVerdictLines(createFakeLedger(erasedEvents))).filter((note) => note.includes('erased'))
     expect([notes.length, notes[0], notes[1]]).toEqual([
       11,
       '6 events were erased before 2026-01-03.',
@@ -107,32 +107,32 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it('reports the line number of a redacted event if no erasure was recorded for it', async () => {
-    const forged = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
+    const forgedLedger = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
     for (const filter of [{}, { roomId: 'r0' }, { types: ['OwnerChanged'] }]) {
-      const { findings } = await forged.verify(await forged.export(filter))
+      const { findings } = await forgedLedger.verify(await forgedLedger.export(filter))
       expect(findings).toMatchObject([
         { kind: 'altered', message: expect.stringContaining('content was removed without a recorded erasure') },
       ])
-      expect(rowsIn(await forged.export(filter))[findings[0]!.line! - 2]!.content.id).toBe(events[3]!.id)
+      expect(parseRows(await forgedLedger.export(filter))[findings[0]!.line! - 2]!.content.id).toBe(events[3]!.id)
     }
   })
 
   it('fails if the events were erased after the checkpoint was signed', async () => {
     for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }]) {
-      await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpointError)
+      await expect(ledger.export(filter, { size: originalEvents.length })).rejects.toThrow(ErasedAfterCheckpointError)
     }
   })
 
   it('throws ErasedAfterCheckpointError while an erasure is in progress', async () => {
     const erasureId = buildNumberedEvent(-3, '', 0).id
-    const halfway = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
+    const partlyErasedLedger = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
     const readStream: FakeLedger['store']['readStream'] = (stream, options) =>
-      stream === 'erasing' ? begun() : halfway.store.readStream(stream, options)
-    const begun = async function* () {
+      stream === 'erasing' ? readPendingErasure() : partlyErasedLedger.store.readStream(stream, options)
+    const readPendingErasure = async function* () {
       yield buildNumberedEvent(99, 'erasing', 0, { data: { erasureId } })
     }
     const request = { filter: {}, checkpoint: { size: events.length, origin, note: '' } }
-    const source = { ...halfway, store: { ...halfway.store, readStream } }
+    const source = { ...partlyErasedLedger, store: { ...partlyErasedLedger.store, readStream } }
     await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpointError)
   })
 
@@ -148,33 +148,33 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it('reports erased events that have no erasure record, sorted by line number, in a large export', () => {
-    const lines = createErasedEventIndex()
+    const erasedEventIndex = createErasedEventIndex()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {
-      lines.add(hash, n + 2)
+      erasedEventIndex.add(hash, n + 2)
     }
-    const settled = hashes.filter((hash, n) => n % 5 !== 0 && lines.settle(hash))
-    expect([settled.length, hashes.filter(lines.settle).length, lines.settle(hash('sha256', 'none', 'buffer'))]).toEqual([
-      4_000,
-      1_000,
-      false,
-    ])
-    expect(lines.unsettled()).toHaveLength(0)
-    lines.add(
+    const resolvedHashes = hashes.filter((hash, n) => n % 5 !== 0 && erasedEventIndex.settle(hash))
+    expect([
+      resolvedHashes.length,
+      hashes.filter(erasedEventIndex.settle).length,
+      erasedEventIndex.settle(hash('sha256', 'none', 'buffer')),
+    ]).toEqual([4_000, 1_000, false])
+    expect(erasedEventIndex.unsettled()).toHaveLength(0)
+    erasedEventIndex.add(
       hashes[0]!.map((byte) => byte ^ 1),
       9,
     )
-    lines.add(
+    erasedEventIndex.add(
       hashes[1]!.map((byte) => byte ^ 1),
       8,
     )
-    expect([...lines.unsettled()]).toEqual([8, 9])
+    expect([...erasedEventIndex.unsettled()]).toEqual([8, 9])
   })
 
   it('includes only matching events in CSV, with a note on each erased event', async () => {
     const request = { filter: { types: ['OwnerChanged'] }, checkpoint: { size: events.length, origin, note: '' } }
     const lines = (await Array.fromAsync(writeCsv(ledger, request))).join('').trimEnd().split('\r\n')
-    expect(lines).toHaveLength(1 + before.length)
+    expect(lines).toHaveLength(1 + originalEvents.length)
     expect(lines.filter((line) => line.includes(`Personal data was removed by erasure ${buildNumberedEvent(-1, '', 0).id}.`))).toHaveLength(
       12,
     )

@@ -15,14 +15,14 @@ import {
 import { verifyInclusion } from '../support/verify-proofs.js'
 
 const sha256 = (...parts: (Buffer | string)[]): Buffer => {
-  const sum = createHash('sha256')
+  const hasher = createHash('sha256')
   for (const part of parts) {
-    sum.update(part)
+    hasher.update(part)
   }
-  return sum.digest()
+  return hasher.digest()
 }
 /** A literal implementation of RFC 6962 §2.1. */
-const rootOf = (leaves: readonly Buffer[]): Buffer => {
+const computeReferenceRoot = (leaves: readonly Buffer[]): Buffer => {
   if (leaves.length === 0) {
     return sha256('')
   }
@@ -33,9 +33,9 @@ const rootOf = (leaves: readonly Buffer[]): Buffer => {
   while (split * 2 < leaves.length) {
     split *= 2
   }
-  return sha256(Buffer.from([1]), rootOf(leaves.slice(0, split)), rootOf(leaves.slice(split)))
+  return sha256(Buffer.from([1]), computeReferenceRoot(leaves.slice(0, split)), computeReferenceRoot(leaves.slice(split)))
 }
-const linesOfText = (text: string) =>
+const parseLines = (text: string) =>
   text
     .trimEnd()
     .split('\n')
@@ -44,13 +44,13 @@ const linesOfText = (text: string) =>
 describe('an export', () => {
   it('has a header, one line per event, and a footer with an independently verifiable root hash', async () => {
     const ledger = createFakeLedger(buildEvents(13))
-    const [head, ...rows] = linesOfText(await ledger.export())
-    const end = rows.pop()
-    expect(head).toMatchObject({ roomLedgerExport: 1, filtered: false, filter: {}, size: 13, origin })
+    const [header, ...rows] = parseLines(await ledger.export())
+    const footer = rows.pop()
+    expect(header).toMatchObject({ roomLedgerExport: 1, filtered: false, filter: {}, size: 13, origin })
     expect(rows.map(({ content }) => content.id)).toEqual(buildEvents(13).map(({ id }) => id))
-    const root = rootOf(rows.map(({ leaf }) => sha256(Buffer.from([0]), leaf)))
-    expect(end.checkpoint.split('\n').slice(0, 3)).toEqual([origin, '13', root.toString('base64')])
-    expect(end.events).toBe(13)
+    const root = computeReferenceRoot(rows.map(({ leaf }) => sha256(Buffer.from([0]), leaf)))
+    expect(footer.checkpoint.split('\n').slice(0, 3)).toEqual([origin, '13', root.toString('base64')])
+    expect(footer.events).toBe(13)
     for (const { leaf, salt, content } of rows) {
       expect(content.metadata.salt).toBeUndefined()
       expect(JSON.parse(leaf)).toEqual({ v: 1, recordedAt: content.metadata.recordedAt, commitment: expect.any(String) })
@@ -60,17 +60,17 @@ describe('an export', () => {
 
   it('includes an index and inclusion proof for each event when filtered', async () => {
     const ledger = createFakeLedger(buildEvents(20))
-    const [head, ...rows] = linesOfText(await ledger.export({ roomId: 'r1' }))
+    const [header, ...rows] = parseLines(await ledger.export({ roomId: 'r1' }))
     const { checkpoint, events } = rows.pop()
-    const opened = verifyCheckpoint(checkpoint, trustSigner(ledger.signer)(origin))
-    if (!opened.ok) {
-      throw new Error(opened.problem)
+    const verification = verifyCheckpoint(checkpoint, trustSigner(ledger.signer)(origin))
+    if (!verification.ok) {
+      throw new Error(verification.problem)
     }
-    expect(head).toMatchObject({ filtered: true, filter: { roomId: 'r1' } })
+    expect(header).toMatchObject({ filtered: true, filter: { roomId: 'r1' } })
     expect(events).toBe(7)
     for (const { leaf, index, proof } of rows) {
       const nodes = proof.map((node: string) => Buffer.from(node, 'base64'))
-      const { size, root } = opened.checkpoint
+      const { size, root } = verification.checkpoint
       expect(verifyInclusion({ index, size, root, leafHash: sha256(Buffer.from([0]), leaf), proof: nodes })).toBe(true)
     }
   })
@@ -86,15 +86,15 @@ describe('an export', () => {
     ['a type', { types: ['RoomDestroyed'] }, { type: 'RoomDestroyed' }],
     ['a start time', { from: '2030-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2030-01-01T00:00:00.000Z' } }],
     ['an end time', { to: '2010-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2009-12-31T23:59:59.999Z' } }],
-  ])('contains only the matching event when filtered by %s', async (_, filter, more) => {
+  ])('contains only the matching event when filtered by %s', async (_, filter, overrides) => {
     const ledger = createFakeLedger([
       ...buildEvents(4),
-      buildNumberedEvent(4, 'room-x', 0, more as never),
+      buildNumberedEvent(4, 'room-x', 0, overrides as never),
       buildNumberedEvent(5, 'room-y', 0),
     ])
     const text = await ledger.export(filter)
     expect(
-      linesOfText(text)
+      parseLines(text)
         .slice(1, -1)
         .map(({ index }) => index),
     ).toEqual([4])
@@ -103,8 +103,8 @@ describe('an export', () => {
 
   it('contains only the events that its checkpoint covers', async () => {
     const ledger = createFakeLedger(buildEvents(9))
-    expect(linesOfText(await ledger.export({}, { size: 5 }))).toHaveLength(7)
-    expect(linesOfText(await ledger.export({ roomId: 'r0' }, { size: 5 })).slice(1, -1)).toHaveLength(2)
+    expect(parseLines(await ledger.export({}, { size: 5 }))).toHaveLength(7)
+    expect(parseLines(await ledger.export({ roomId: 'r0' }, { size: 5 })).slice(1, -1)).toHaveLength(2)
   })
 
   it('omits events from streams that are not audited', async () => {
@@ -122,11 +122,11 @@ describe('an export', () => {
   it('contains the remainder of the original file when it is resumed after a given event', async () => {
     const ledger = createFakeLedger(buildEvents(12))
     for (const filter of [{}, { roomId: 'r2' }]) {
-      const whole = await ledger.export(filter)
-      const lines = whole.split(/(?<=\n)/)
-      const had = lines.slice(0, 4)
-      const after = JSON.parse(had.at(-1)!).content.id
-      expect(had.join('') + (await ledger.export(filter, { after }))).toBe(whole)
+      const fullExport = await ledger.export(filter)
+      const lines = fullExport.split(/(?<=\n)/)
+      const receivedLines = lines.slice(0, 4)
+      const after = JSON.parse(receivedLines.at(-1)!).content.id
+      expect(receivedLines.join('') + (await ledger.export(filter, { after }))).toBe(fullExport)
     }
     await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFoundError)
   })
@@ -143,24 +143,24 @@ describe('an export', () => {
       }
     }).rejects.toThrow(LedgerAlteredError)
     expect(await ledger.verify(lines.join(''))).toMatchObject({ ok: false, findings: [{ kind: 'truncated' }] })
-    const shorter = { ...ledger, store: createFakeLedger(buildEvents(5)).store }
-    await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAlteredError)
+    const shorterSource = { ...ledger, store: createFakeLedger(buildEvents(5)).store }
+    await expect(Array.fromAsync(writeNdjson(shorterSource, request))).rejects.toThrow(LedgerAlteredError)
   })
 
   it('passes verification when events have unusual content', async () => {
-    const odd = [
+    const unusualEvents = [
       buildNumberedEvent(0, 'room-ü 💥', 0, {
         data: { '10': 1, '9': 2, __proto__x: '\u2028\u0000\ud800', deep: [[[{}]]], n: 1e21, m: -1.5e-7 },
       }),
       buildNumberedEvent(1, 'auditAccess', 0, { id: 'no uuid', metadata: { salt: 'not base64', recordedAt: 5 } }),
       buildNumberedEvent(2, 'erasures', 0, { data: JSON.parse('{"__proto__":{"a":1},"":null}') }),
     ]
-    const ledger = createFakeLedger(odd, createSigner(generateKey()))
+    const ledger = createFakeLedger(unusualEvents, createSigner(generateKey()))
     expect(await ledger.verify(await ledger.export())).toMatchObject({ ok: true, events: 3, findings: [] })
-    const again = (await ledger.export({}, { sealed: false }))
+    const reserializedLines = (await ledger.export({}, { sealed: false }))
       .trimEnd()
       .split('\n')
       .map((line) => JSON.stringify(JSON.parse(line)))
-    expect(await ledger.verify(`${again.join('\n')}\n`, { allowUnsealed: true })).toMatchObject({ findings: [] })
+    expect(await ledger.verify(`${reserializedLines.join('\n')}\n`, { allowUnsealed: true })).toMatchObject({ findings: [] })
   })
 })

@@ -72,7 +72,7 @@ export const startAuditLog = async (
 
 export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expect(await auditLog.catchUp(10_000)).toBe(true)
 
-/** Generates a key and adopts it as the ledger's first key. */
+/** Generates a key and registers it as the ledger's first key. */
 export const adoptTestKey = async (store: EventStore) => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const verifier = createNoteVerifier(origin, createPublicKey(privateKey))

@@ -2,18 +2,18 @@ import { describe, expect, it } from 'vitest'
 import { createBestEffortForwarder } from '../../src/deliveries/best-effort-forwarder.js'
 
 const callback = { query: '', headers: {}, body: '{}' }
-const forwardWithResponses = async (answers: readonly number[], retryAfter?: number) => {
+const forwardWithResponses = async (statuses: readonly number[], retryAfter?: number) => {
   const results: string[] = []
-  const begun = performance.now()
-  const left = [...answers]
+  const startedAt = performance.now()
+  const remainingStatuses = [...statuses]
   const forwarder = createBestEffortForwarder(
-    async () => ({ status: left.shift()!, retryAfter }),
+    async () => ({ status: remainingStatuses.shift()!, retryAfter }),
     (result) => results.push(result),
     new AbortController().signal,
   )
   forwarder.send(callback)
   await forwarder.drain()
-  return { results, ms: performance.now() - begun }
+  return { results, ms: performance.now() - startedAt }
 }
 
 describe.concurrent('the best-effort forwarder', () => {
@@ -36,9 +36,9 @@ describe.concurrent('the best-effort forwarder', () => {
 
   it('drops callbacks instead of exhausting memory when the target hangs', async () => {
     const results: string[] = []
-    const hanging = Promise.withResolvers<{ status: number }>()
+    const pendingResponse = Promise.withResolvers<{ status: number }>()
     const forwarder = createBestEffortForwarder(
-      () => hanging.promise,
+      () => pendingResponse.promise,
       (result) => results.push(result),
       new AbortController().signal,
     )
@@ -47,7 +47,7 @@ describe.concurrent('the best-effort forwarder', () => {
       forwarder.send({ ...callback, body })
     }
     expect(results.length).toBeGreaterThan(30)
-    hanging.resolve({ status: 200 })
+    pendingResponse.resolve({ status: 200 })
     await forwarder.drain()
     expect(results.filter((result) => result === 'taken').length).toBeGreaterThan(50)
   })

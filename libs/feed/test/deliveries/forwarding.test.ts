@@ -18,15 +18,15 @@ afterEach(async () => {
 
 /**
  * Starts a backend and a forwarder that sends callbacks to it.
- * @param answer Returns the response status for a request body. A 503 response asks for a delay of two seconds.
+ * @param getStatus Returns the response status for a request body. A 503 response asks for a delay of two seconds.
  */
-const createFixture = async (answer: (body: string) => number, { isStarted = true } = {}) => {
+const createFixture = async (getStatus: (body: string) => number, { isStarted = true } = {}) => {
   const delivered: string[] = []
   const requestTimes: number[] = []
   const server = createServer(async (request, response) => {
     const body = Buffer.concat((await Array.fromAsync(request)) as Buffer[]).toString()
     requestTimes.push(performance.now())
-    response.statusCode = answer(body)
+    response.statusCode = getStatus(body)
     if (response.statusCode === 503) {
       response.setHeader('Retry-After', '2')
     }
@@ -44,9 +44,9 @@ const createFixture = async (answer: (body: string) => number, { isStarted = tru
   const { timestamp: now } = createClock()
   const { locate, locateTime: since } = createFeed({ store })
   const consumers = createConsumerStore({ store, locate, now, streams: forwardingStreamNames })
-  const parts = { store, consumers, prefixes: ['room-'], since }
+  const dependencies = { store, consumers, prefixes: ['room-'], since }
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/im?app=ours`
-  const forwarding = createCallbackForwarder({ ...parts, urls: [url], instanceId: undefined, logger: silentLogger })
+  const forwarding = createCallbackForwarder({ ...dependencies, urls: [url], instanceId: undefined, logger: silentLogger })
   await forwarding.register()
   if (isStarted) {
     forwarding.start()
@@ -81,8 +81,8 @@ describe('callback forwarding', () => {
     await record('b', 'good', 2)
     await record('a', 'after', 3)
     await expect.poll(() => delivered.length).toBe(1)
-    const waiting = async () => (await forwarding.list())[0]!.waiting
-    await expect.poll(waiting).toMatchObject([{ stream: 'room-a', next: '0@room-a', answer: '500' }])
+    const listWaiting = async () => (await forwarding.list())[0]!.waiting
+    await expect.poll(listWaiting).toMatchObject([{ stream: 'room-a', next: '0@room-a', answer: '500' }])
     expect(await forwarding.skip('nobody', 'now')).toBe('target')
     expect(await forwarding.skip(name, '9@room-a')).toBe('callback')
     expect(await forwarding.skip(name, '0@room-a')).toBeUndefined()
@@ -91,8 +91,8 @@ describe('callback forwarding', () => {
   })
 
   it('pauses requests for all rooms when the target sends Retry-After', async () => {
-    let requests = 0
-    const { delivered, requestTimes, forwarding, record } = await createFixture(() => ((requests += 1) === 1 ? 503 : 200))
+    let requestCount = 0
+    const { delivered, requestTimes, forwarding, record } = await createFixture(() => ((requestCount += 1) === 1 ? 503 : 200))
     await record('a', 'one', 1)
     // Wait until the forwarder has processed the 503 response.
     await expect.poll(async () => (await forwarding.list())[0]!.waiting).toHaveLength(1)
@@ -130,7 +130,7 @@ describe('callback forwarding', () => {
 })
 
 describe('forwarding, when paused', () => {
-  const noTask = async (): Promise<void> => undefined
+  const noop = async (): Promise<void> => undefined
   /** A delivery loop reads its target's progress as soon as it starts, so these reads count the loops that were started. */
   const setUp = async (options?: { readonly isStarted: boolean }) => {
     const { forwarding, consumers, record, delivered } = await createFixture(() => 200, options)
@@ -141,7 +141,7 @@ describe('forwarding, when paused', () => {
     const { forwarding, loopStarts, record, delivered } = await setUp()
     await forwarding.pauseDuring(async () => {
       loopStarts.mockClear()
-      await forwarding.pauseDuring(noTask)
+      await forwarding.pauseDuring(noop)
       expect(loopStarts).not.toHaveBeenCalled()
       await record('a', 'one', 1)
     })
@@ -166,7 +166,7 @@ describe('forwarding, when paused', () => {
 
   it('defers starting the delivery loop until the pause ends', async () => {
     const { forwarding, loopStarts } = await setUp({ isStarted: false })
-    await forwarding.pauseDuring(noTask)
+    await forwarding.pauseDuring(noop)
     await forwarding.pauseDuring(async () => {
       forwarding.start()
       expect(loopStarts).not.toHaveBeenCalled()

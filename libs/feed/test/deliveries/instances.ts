@@ -16,91 +16,95 @@ export interface InstancesOptions {
 /** Simulates instances that deliver one after another, each resuming from the saved state. Violated invariants are added to `broken`. */
 export const createInstances = ({ log, target, batch, pass }: InstancesOptions) => {
   let savedState = createDeliveryState('0')
-  let sent = 0
+  let requestCount = 0
   const broken = new Set<string>()
   const skippedEvents = new Set<SimulatedEvent>()
 
   /** Checks that every event behind the main cursor was delivered, was skipped, or is counted in its lane's backlog. */
-  const check = ({ place, lanes }: DeliveryState): void => {
-    const done = new Set([...target.arrived, ...skippedEvents].map(({ payload }) => payload))
-    const waiting = new Map<string, number>()
+  const checkInvariants = ({ place, lanes }: DeliveryState): void => {
+    const finishedPayloads = new Set([...target.arrived, ...skippedEvents].map(({ payload }) => payload))
+    const backlogByLane = new Map<string, number>()
     for (const { lane, payload } of log.events) {
       if (payload > Number(place)) {
         break
       }
       const waitingLane = lanes[lane]
       if (waitingLane && Number(waitingLane.after) < payload) {
-        waiting.set(lane, (waiting.get(lane) ?? 0) + 1)
-      } else if (!done.has(payload)) {
+        backlogByLane.set(lane, (backlogByLane.get(lane) ?? 0) + 1)
+      } else if (!finishedPayloads.has(payload)) {
         broken.add(`event ${payload} is lost`)
       }
     }
     for (const [lane, waitingLane] of Object.entries(lanes)) {
-      if (waitingLane.waiting !== (waiting.get(lane) ?? 0)) {
-        broken.add(`${waitingLane.waiting} wait in a room instead of ${waiting.get(lane) ?? 0}`)
+      if (waitingLane.waiting !== (backlogByLane.get(lane) ?? 0)) {
+        broken.add(`${waitingLane.waiting} wait in a room instead of ${backlogByLane.get(lane) ?? 0}`)
       }
     }
   }
 
   const start = () => {
-    const stopping = new AbortController()
-    let ending: InstanceFailure | undefined
+    const abortController = new AbortController()
+    let failureMode: InstanceFailure | undefined
     let inFlight = 0
     /** The time since which this instance has had deliveries in flight without saving its state. */
     let silentSince = Date.now()
-    const failing = new Set(Object.keys(savedState.lanes).filter((lane) => savedState.lanes[lane]!.failures > 0))
+    const failingLanes = new Set(Object.keys(savedState.lanes).filter((lane) => savedState.lanes[lane]!.failures > 0))
 
     const send = async (items: readonly SimulatedEvent[]) => {
-      sent += 1
+      requestCount += 1
       const lanes = new Set(items.map(({ lane }) => lane))
-      if (lanes.size > 1 && [...lanes].some((lane) => failing.has(lane))) {
+      if (lanes.size > 1 && [...lanes].some((lane) => failingLanes.has(lane))) {
         broken.add('a batch holds an event of a room that waits')
       }
       if (inFlight === 0) {
         silentSince = Date.now()
       }
       inFlight += 1
-      const outcome = await target.send(items, () => ending === 'killed')
+      const outcome = await target.send(items, () => failureMode === 'killed')
       inFlight -= 1
-      if (ending === undefined && Date.now() - silentSince > 5_000) {
+      if (failureMode === undefined && Date.now() - silentSince > 5_000) {
         broken.add('others think that this instance is dead')
       }
       for (const lane of lanes) {
         if (outcome.ok) {
-          failing.delete(lane)
+          failingLanes.delete(lane)
         } else if (lanes.size === 1) {
-          failing.add(lane)
+          failingLanes.add(lane)
         }
       }
       return outcome
     }
     const saveState = async (state: DeliveryState) => {
-      if (ending === 'storeless') {
+      if (failureMode === 'storeless') {
         throw new Error('store unavailable')
       }
-      if (ending !== undefined) {
+      if (failureMode !== undefined) {
         return false
       }
-      check(state)
+      checkInvariants(state)
       savedState = state
       silentSince = Date.now()
       return true
     }
     const retryDelays = { first: 1_000, max: 8_000 }
-    const done = runPusher(savedState, { source: log.source, send, saveState, onEnd: () => undefined, batch, retryDelays }, stopping.signal)
-    done.catch((error: Error) => ending === 'storeless' || broken.add(error.message))
-    return async (how: InstanceFailure): Promise<void> => {
-      ending = how
-      if (how === 'stopped' || how === 'killed') {
-        stopping.abort()
+    const pusherResult = runPusher(
+      savedState,
+      { source: log.source, send, saveState, onEnd: () => undefined, batch, retryDelays },
+      abortController.signal,
+    )
+    pusherResult.catch((error: Error) => failureMode === 'storeless' || broken.add(error.message))
+    return async (failure: InstanceFailure): Promise<void> => {
+      failureMode = failure
+      if (failure === 'stopped' || failure === 'killed') {
+        abortController.abort()
       }
-      // Wait for longer than the slowest response takes.
-      if (how !== 'killed') {
+      // The slowest simulated response takes 10 seconds, so wait longer than that.
+      if (failure !== 'killed') {
         await pass(11_000)
       }
-      stopping.abort()
-      if (how === 'stopped') {
-        savedState = await done
+      abortController.abort()
+      if (failure === 'stopped') {
+        savedState = await pusherResult
       }
     }
   }
@@ -109,19 +113,19 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     start,
     broken,
     state: (): DeliveryState => savedState,
-    sent: () => sent,
-    change: (to: DeliveryState): void => void (savedState = to),
+    sent: () => requestCount,
+    change: (state: DeliveryState): void => void (savedState = state),
     skip: async (event: SimulatedEvent): Promise<void> => {
-      const next = await log.skip(event, savedState)
-      if (typeof next === 'string') {
+      const nextState = await log.skip(event, savedState)
+      if (typeof nextState === 'string') {
         return
       }
-      for (const one of log.events) {
-        if (one.lane === event.lane && one.revision <= event.revision) {
-          skippedEvents.add(one)
+      for (const logEvent of log.events) {
+        if (logEvent.lane === event.lane && logEvent.revision <= event.revision) {
+          skippedEvents.add(logEvent)
         }
       }
-      savedState = next
+      savedState = nextState
     },
   }
 }

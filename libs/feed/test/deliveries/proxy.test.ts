@@ -8,15 +8,15 @@ import { startReceiver } from '../../../../test/support/receiver.js'
 import { BeforeHookRelay } from '../../src/deliveries/before-hook-relay.js'
 import { createDeliveryClient } from '../../src/deliveries/delivery-client.js'
 
-/** Posts to a receiver on loopback under another host name. The resolver knows only `addresses`, and only 127.0.0.1 is allowed. */
+/** Posts to a receiver on loopback under another host name. DNS returns `addresses`, and the allowlist contains only 127.0.0.1. */
 const postThroughProxy = async (host: string, addresses: readonly string[], noProxy = '') => {
   const proxy = await startHttpProxy()
   const receiver = await startReceiver()
   onTestFinished(receiver.close)
   const networks = new BlockList()
   networks.addAddress('127.0.0.1')
-  const lookup = (_name: string, _options: object, done: (error: Error | null, found: object[]) => void): void =>
-    done(
+  const lookup = (_name: string, _options: object, callback: (error: Error | null, records: object[]) => void): void =>
+    callback(
       addresses.length === 0 ? new Error('ENOTFOUND') : null,
       addresses.map((address) => ({ address, family: 4 })),
     )

@@ -17,20 +17,20 @@ export interface LogOptions {
 
 /** Simulates a log that grows over time. Reads return small pages after a short delay. */
 export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
-  const begun = Date.now()
+  const startedAt = Date.now()
   const events = rooms.flatMap((lane, index): readonly SimulatedEvent[] =>
     lane === null ? [] : [{ lane, revision: index, cursor: String(index + 1), payload: index + 1 }],
   )
-  const length = () => Math.min(rooms.length, every === 0 ? Infinity : Math.floor((Date.now() - begun) / every))
+  const length = () => Math.min(rooms.length, every === 0 ? Infinity : Math.floor((Date.now() - startedAt) / every))
   const source: DeliverySource<number> = {
     read: async ({ after, lane, limit, waitMs, signal }) => {
       const from = Number(after)
-      for (const until = Date.now() + waitMs; length() <= from && Date.now() < until && !signal.aborted;) {
+      for (const deadline = Date.now() + waitMs; length() <= from && Date.now() < deadline && !signal.aborted;) {
         await sleep(100, undefined, { signal }).catch(() => undefined)
       }
       const to = Math.min(length(), from + (lane === undefined ? looksAt : 20 * looksAt))
-      const wanted = ({ payload, ...event }: SimulatedEvent) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
-      const items = events.filter(wanted).slice(0, limit)
+      const isInPage = ({ payload, ...event }: SimulatedEvent) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
+      const items = events.filter(isInPage).slice(0, limit)
       await sleep(from % 7)
       return {
         items: items.map((item) => ({ ...item })),
@@ -48,7 +48,7 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
           const laterEvents = events.filter((event) => event.lane === lane && event.revision > revision)
           yield* laterEvents.map((event) => ({ stream: lane, revision: event.revision }))
         },
-        locate: async (to) => BigInt(to),
+        locate: async (targetCursor) => BigInt(targetCursor),
         after: async function* (position) {
           for (const { lane: stream, revision, payload } of events) {
             if (payload > position) {
@@ -72,7 +72,7 @@ export interface TargetOptions {
 
 /** Simulates a target that fails for some rooms and periods, responds late or never, and may accept a delivery but report a failure. */
 export const createFlakyTarget = ({ failing, down: [from, to], chances }: TargetOptions) => {
-  const begun = Date.now()
+  const startedAt = Date.now()
   /** The received events in order of arrival, including duplicates. */
   const arrived: SimulatedEvent[] = []
   let isRepaired = false
@@ -81,17 +81,17 @@ export const createFlakyTarget = ({ failing, down: [from, to], chances }: Target
     repair: (): void => void (isRepaired = true),
     send: async (items: readonly SimulatedEvent[], isCutOff: () => boolean): Promise<DeliveryOutcome> => {
       const chance = isRepaired ? 50 : Number(chances.next().value)
-      const seconds = (Date.now() - begun) / 1000
-      const fails = !isRepaired && ((seconds >= from && seconds < to) || items.some(({ lane }) => seconds < failing(lane)))
+      const seconds = (Date.now() - startedAt) / 1000
+      const shouldFail = !isRepaired && ((seconds >= from && seconds < to) || items.some(({ lane }) => seconds < failing(lane)))
       const isHanging = chance < 3
       await sleep(isHanging ? 10_000 : chance > 90 ? 3_000 : chance)
       if (isCutOff()) {
         return { ok: false, why: 'cut off' }
       }
-      if (!fails && chance !== 0) {
+      if (!shouldFail && chance !== 0) {
         arrived.push(...items)
       }
-      return fails || isHanging || chance < 10 ? { ok: false, why: '500' } : { ok: true }
+      return shouldFail || isHanging || chance < 10 ? { ok: false, why: '500' } : { ok: true }
     },
   }
 }

@@ -25,8 +25,8 @@ const createLog = (rooms: readonly string[]) => {
       }),
   }
 }
-const fresh = { failures: 0, since: now, retryAt: now, why: '' }
-const failing = { failures: 3, since: '2026-03-26T17:00:00.000Z', retryAt: '2026-03-26T18:00:00.000Z', why: '500' }
+const freshRetryState = { failures: 0, since: now, retryAt: now, why: '' }
+const failingRetryState = { failures: 3, since: '2026-03-26T17:00:00.000Z', retryAt: '2026-03-26T18:00:00.000Z', why: '500' }
 
 describe('skipping the delivery of an event', () => {
   const log = createLog(['a', 'b', 'a', 'c', 'a', 'b'])
@@ -34,30 +34,33 @@ describe('skipping the delivery of an event', () => {
   it('moves the cursor to the skipped event without dropping undelivered events from other rooms', async () => {
     expect(await log.skip(createDeliveryState('start'), 4)).toEqual({
       ...createDeliveryState('4'),
-      lanes: { b: { ...fresh, after: 'start', upTo: 0, waiting: 1 }, c: { ...fresh, after: 'start', upTo: 0, waiting: 1 } },
+      lanes: {
+        b: { ...freshRetryState, after: 'start', upTo: 0, waiting: 1 },
+        c: { ...freshRetryState, after: 'start', upTo: 0, waiting: 1 },
+      },
     })
   })
 
   it("schedules the room's remaining events for immediate delivery", async () => {
-    const waitingLane = { ...createDeliveryState('5'), lanes: { a: { ...failing, after: 'start', upTo: 2, waiting: 3 } } }
-    expect(await log.skip(waitingLane, 2)).toEqual({
+    const state = { ...createDeliveryState('5'), lanes: { a: { ...failingRetryState, after: 'start', upTo: 2, waiting: 3 } } }
+    expect(await log.skip(state, 2)).toEqual({
       ...createDeliveryState('5'),
-      lanes: { a: { ...fresh, after: '2', upTo: 2, waiting: 1 } },
+      lanes: { a: { ...freshRetryState, after: '2', upTo: 2, waiting: 1 } },
     })
-    expect(await log.skip(waitingLane, 4)).toEqual(createDeliveryState('5'))
+    expect(await log.skip(state, 4)).toEqual(createDeliveryState('5'))
   })
 
   it('changes nothing if the event was already delivered', async () => {
-    const state = { ...createDeliveryState('5'), lanes: { a: { ...failing, after: '2', upTo: 2, waiting: 1 } } }
+    const state = { ...createDeliveryState('5'), lanes: { a: { ...failingRetryState, after: '2', upTo: 2, waiting: 1 } } }
     expect(await log.skip(state, 1)).toBe(state)
     expect(await log.skip(state, 0)).toBe(state)
   })
 
   it('fails if the cursor is invalid, or if too many other rooms have earlier events that are still undelivered', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
-    const wide = createLog(Array.from({ length: maxPendingStreamsWhenSkipping + 2 }, (_, n) => `room-${n}`))
-    expect(await wide.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping + 1)).toBe('too-far')
-    expect(await wide.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping)).toMatchObject({
+    const manyRoomsLog = createLog(Array.from({ length: maxPendingStreamsWhenSkipping + 2 }, (_, n) => `room-${n}`))
+    expect(await manyRoomsLog.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping + 1)).toBe('too-far')
+    expect(await manyRoomsLog.skip(createDeliveryState('start'), maxPendingStreamsWhenSkipping)).toMatchObject({
       place: String(maxPendingStreamsWhenSkipping),
     })
   })

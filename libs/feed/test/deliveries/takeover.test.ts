@@ -15,16 +15,16 @@ it('does not start the failover timeout until the active instance has events to 
   await consumers.saveProgress(registration, { acked: '0', delivered: '0', standing: { lanes: {}, by: 'another' } }, -1)
   const { source } = createGrowingLog({ rooms: ['a'], every: 20_000, looksAt: 10 })
   const send = vi.fn<() => Promise<{ status: number }>>(async () => ({ status: 204 }))
-  const stopping = new AbortController()
-  onTestFinished(() => stopping.abort())
-  const unused = {
+  const abortController = new AbortController()
+  onTestFinished(() => abortController.abort())
+  const irrelevantOptions = {
     idOf: () => '',
     maxStoredAttempts: 1,
     onAttempt: () => undefined,
     logger: silentLogger,
     retryDelays: { first: 1, max: 1 },
   }
-  void runDeliveryLoop(stopping.signal, { ...unused, consumers, registration, instanceId: 'this one', source, send })
+  void runDeliveryLoop(abortController.signal, { ...irrelevantOptions, consumers, registration, instanceId: 'this one', source, send })
 
   await vi.advanceTimersByTimeAsync(24_000)
   expect(send).not.toHaveBeenCalled()

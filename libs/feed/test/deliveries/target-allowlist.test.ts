@@ -6,7 +6,7 @@ import { emptyAllowlist } from './empty-allowlist.js'
 const networks = new BlockList()
 networks.addSubnet('10.0.0.0', 8, 'ipv4')
 networks.addSubnet('fd00::', 8, 'ipv6')
-const allowed = { hosts: new Set(['hooks.internal']), networks }
+const allowlist = { hosts: new Set(['hooks.internal']), networks }
 
 /** Different ways to write a host that points to this machine, its local network, or a cloud metadata service. */
 const privateTargets = [
@@ -69,8 +69,8 @@ const privateTargets = [
 
 describe('target URL validation', () => {
   it.each(privateTargets)('rejects %s with any port and path', (host) => {
-    for (const address of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`]) {
-      expect(validateTargetUrl(address, emptyAllowlist)).toMatch(/must not point to a private|must be a URL/)
+    for (const url of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`]) {
+      expect(validateTargetUrl(url, emptyAllowlist)).toMatch(/must not point to a private|must be a URL/)
     }
   })
 
@@ -83,27 +83,27 @@ describe('target URL validation', () => {
     ['https://:secret@hooks.example.org/', /must not contain a user name or password/],
     ['hooks.example.org/events', /must be a URL/],
     ['https://', /must be a URL/],
-  ])('rejects %s and gives the specific reason', (address, problem) => {
-    expect(validateTargetUrl(address, emptyAllowlist)).toMatch(problem)
+  ])('rejects %s and gives the specific reason', (url, problem) => {
+    expect(validateTargetUrl(url, emptyAllowlist)).toMatch(problem)
   })
 
   it.each(['https://hooks.example.org/events', 'https://example.org:8443', 'https://93.184.215.14/', 'https://[2606:4700::6810:84e5]/'])(
     'accepts %s',
-    (address) => {
-      expect(validateTargetUrl(address, emptyAllowlist)).toBeUndefined()
+    (url) => {
+      expect(validateTargetUrl(url, emptyAllowlist)).toBeUndefined()
     },
   )
 
   it('accepts plain HTTP only for hosts and networks in the allowlist', () => {
-    const good = ['hooks.internal', 'HOOKS.internal.', '10.1.2.3', '[::ffff:10.1.2.3]', '[fd12::1]'].flatMap((host) => [
+    const allowedUrls = ['hooks.internal', 'HOOKS.internal.', '10.1.2.3', '[::ffff:10.1.2.3]', '[fd12::1]'].flatMap((host) => [
       `http://${host}:3000/`,
       `https://${host}/`,
     ])
-    for (const address of good) {
-      expect([address, validateTargetUrl(address, allowed)]).toEqual([address, undefined])
+    for (const url of allowedUrls) {
+      expect([url, validateTargetUrl(url, allowlist)]).toEqual([url, undefined])
     }
     for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]']) {
-      expect(validateTargetUrl(`http://${host}/`, allowed)).toBe('must begin with https://')
+      expect(validateTargetUrl(`http://${host}/`, allowlist)).toBe('must begin with https://')
     }
   })
 })

@@ -15,7 +15,7 @@ import {
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
 /** Registers a webhook for all events in the store, with short retry delays. */
-const createFixture = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
+const createFixture = async (store: EventStore, getStatus: (eventId: string) => number, retryAfter?: number) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
@@ -25,7 +25,7 @@ const createFixture = async (store: EventStore, answer: (eventId: string) => num
     feed,
     post: async (_, headers) => {
       const id = headers['webhook-id']!
-      const status = answer(id)
+      const status = getStatus(id)
       if (status === 204) {
         delivered.push(id)
       }
@@ -54,55 +54,55 @@ describe('a failing webhook', () => {
   it('waits for the Retry-After delay, even if new events arrive or the service restarts', async () => {
     const store = createMemoryStore()
     const requestTimes: number[] = []
-    const busyAtFirst = () => (requestTimes.push(performance.now()) === 1 ? 503 : 204)
-    const one = await createFixture(store, busyAtFirst, 1_000)
-    stop = one.stop
+    const rejectFirstRequest = () => (requestTimes.push(performance.now()) === 1 ? 503 : 204)
+    const fixture = await createFixture(store, rejectFirstRequest, 1_000)
+    stop = fixture.stop
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
-    await one.webhooks.syncNow()
+    await fixture.webhooks.syncNow()
     await expect.poll(() => requestTimes.length).toBeGreaterThan(0)
     await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
-    await one.stop()
-    const other = await createFixture(store, busyAtFirst, 1_000)
-    stop = other.stop
-    await other.webhooks.syncNow()
-    await expect.poll(() => other.delivered.toSorted()).toEqual(ids)
+    await fixture.stop()
+    const restartedFixture = await createFixture(store, rejectFirstRequest, 1_000)
+    stop = restartedFixture.stop
+    await restartedFixture.webhooks.syncNow()
+    await expect.poll(() => restartedFixture.delivered.toSorted()).toEqual(ids)
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(990)
   })
 
   it('is marked as failed, and delivers all pending events when it is resumed', async () => {
     const store = createMemoryStore()
     let isRepaired = false
-    const one = await createFixture(store, () => (isRepaired ? 204 : 500))
-    stop = one.stop
+    const fixture = await createFixture(store, () => (isRepaired ? 204 : 500))
+    stop = fixture.stop
     for (const id of ids) {
       await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id }))
     }
-    await one.webhooks.syncNow()
-    await expect.poll(async () => (await one.state()).state).toBe('failed')
-    expect((await one.state()).why).toMatch('three days')
+    await fixture.webhooks.syncNow()
+    await expect.poll(async () => (await fixture.state()).state).toBe('failed')
+    expect((await fixture.state()).why).toMatch('three days')
     isRepaired = true
-    await updateDeliveryState(one.consumers, 'one', (standing) => resetRetries(standing, new Date().toISOString()))
-    await one.consumers.updatePushSettings('one', { state: 'active', why: null })
-    await one.webhooks.syncNow()
-    await expect.poll(() => one.delivered).toEqual(ids)
+    await updateDeliveryState(fixture.consumers, 'one', (deliveryState) => resetRetries(deliveryState, new Date().toISOString()))
+    await fixture.consumers.updatePushSettings('one', { state: 'active', why: null })
+    await fixture.webhooks.syncNow()
+    await expect.poll(() => fixture.delivered).toEqual(ids)
   })
 
   it('is marked as failed if one event is repeatedly rejected, even if events from other rooms are delivered', async () => {
     const store = createMemoryStore()
-    const one = await createFixture(store, (id) => (id === ids[0] ? 500 : 204))
-    stop = one.stop
+    const fixture = await createFixture(store, (id) => (id === ids[0] ? 500 : 204))
+    stop = fixture.stop
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
     await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
-    await one.webhooks.syncNow()
-    await expect.poll(async () => (await one.state()).state).toBe('failed')
-    expect(one.delivered).toEqual([ids[1]])
+    await fixture.webhooks.syncNow()
+    await expect.poll(async () => (await fixture.state()).state).toBe('failed')
+    expect(fixture.delivered).toEqual([ids[1]])
   })
 })
 
 const ids = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002']
 
 describe('webhook delivery loops', () => {
-  const noTask = async (): Promise<void> => undefined
+  const noop = async (): Promise<void> => undefined
   /** A delivery loop reads its webhook's progress as soon as it starts, so these reads count the loops that were started. */
   const setUp = async () => {
     const { webhooks, consumers, stop } = await createFixture(createMemoryStore(), () => 204)
@@ -115,7 +115,7 @@ describe('webhook delivery loops', () => {
     await webhooks.syncNow()
     await webhooks.pauseDuring(async () => {
       loopStarts.mockClear()
-      await webhooks.pauseDuring(noTask)
+      await webhooks.pauseDuring(noop)
       await webhooks.syncNow()
       await nextRound()
       expect(loopStarts).not.toHaveBeenCalled()
@@ -139,7 +139,7 @@ describe('webhook delivery loops', () => {
     const { webhooks, consumers } = await setUp()
     await webhooks.syncNow()
     vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailableError('down'))
-    const task = vi.fn<() => Promise<void>>(noTask)
+    const task = vi.fn<() => Promise<void>>(noop)
     await webhooks.pauseDuring(task)
     expect(task).toHaveBeenCalledOnce()
   })

@@ -6,15 +6,15 @@ const token = 'token-of-callback-authentication'
 const command = 'Live.CallbackAfterChangeOwner'
 const body = JSON.stringify({ CallbackCommand: command, RoomId: 'live-42', CurrentOwner_Account: 'ben', EventTime: 1774546156000 })
 
-const signed = (time = Math.floor(Date.now() / 1000), by = token) => ({
+const buildSignedQuery = (time = Math.floor(Date.now() / 1000), signingToken = token) => ({
   SdkAppid: String(sdkAppId),
   CallbackCommand: command,
-  Sign: signCallback(by, time),
+  Sign: signCallback(signingToken, time),
   RequestTime: String(time),
 })
-const catchError = (work: () => unknown): unknown => {
+const catchError = (action: () => unknown): unknown => {
   try {
-    return work()
+    return action()
   } catch (error) {
     return error
   }
@@ -24,12 +24,12 @@ describe('createCallbackReceiver', () => {
   const receive = createCallbackReceiver({ sdkAppId, token })
 
   it('returns a typed room event for every supported body and query string format', () => {
-    const query = signed()
-    const text = `/callbacks?${new URLSearchParams(query)}`
+    const query = buildSignedQuery()
+    const path = `/callbacks?${new URLSearchParams(query)}`
     const received = [
       receive(body, query),
-      receive(Buffer.from(body), text),
-      receive(new TextEncoder().encode(body), new URL(text, 'http://a').searchParams),
+      receive(Buffer.from(body), path),
+      receive(new TextEncoder().encode(body), new URL(path, 'http://a').searchParams),
     ]
     for (const { fact } of received) {
       expect(fact).toMatchObject({
@@ -42,11 +42,11 @@ describe('createCallbackReceiver', () => {
   })
 
   it.each([
-    ['other-application', 403, { ...signed(), SdkAppid: '1' }],
+    ['other-application', 403, { ...buildSignedQuery(), SdkAppid: '1' }],
     ['sign-missing', 401, { SdkAppid: String(sdkAppId) }],
-    ['sign-wrong', 401, signed(undefined, 'another-token')],
-    ['sign-stale', 401, signed(1774546156)],
-    ['doubled', 400, `?${new URLSearchParams(signed())}&sign=0`],
+    ['sign-wrong', 401, buildSignedQuery(undefined, 'another-token')],
+    ['sign-stale', 401, buildSignedQuery(1774546156)],
+    ['doubled', 400, `?${new URLSearchParams(buildSignedQuery())}&sign=0`],
   ] as const)('rejects a callback with the reason %s and status %i', (reason, status, query) => {
     const error = catchError(() => receive(body, query))
     expect(error).toBeInstanceOf(CallbackError)
@@ -54,21 +54,26 @@ describe('createCallbackReceiver', () => {
   })
 
   it('explains the error if the body is not JSON or was already parsed', () => {
-    expect(catchError(() => receive('{', signed()))).toMatchObject({ reason: 'unreadable', status: 400 })
-    expect(catchError(() => receive(JSON.parse(body), signed()))).toMatchObject({ message: expect.stringContaining('express.raw') })
+    expect(catchError(() => receive('{', buildSignedQuery()))).toMatchObject({ reason: 'unreadable', status: 400 })
+    expect(catchError(() => receive(JSON.parse(body), buildSignedQuery()))).toMatchObject({
+      message: expect.stringContaining('express.raw'),
+    })
   })
 
   it('returns the callback type and any validation error when a callback cannot be converted to a room event', () => {
-    const about = (text: object) => receive(JSON.stringify(text), { ...signed(), CallbackCommand: '' })
-    expect(about({ CallbackCommand: 'Live.CallbackAfterStartBattle' })).toEqual({ command: 'Live.CallbackAfterStartBattle' })
-    expect(about({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({ command, problem: 'CurrentOwner_Account is required' })
+    const receivePayload = (payload: object) => receive(JSON.stringify(payload), { ...buildSignedQuery(), CallbackCommand: '' })
+    expect(receivePayload({ CallbackCommand: 'Live.CallbackAfterStartBattle' })).toEqual({ command: 'Live.CallbackAfterStartBattle' })
+    expect(receivePayload({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({
+      command,
+      problem: 'CurrentOwner_Account is required',
+    })
   })
 
   it('requires the token option, which may be null to accept unsigned callbacks, or two tokens during a rotation', () => {
-    for (const missing of [undefined, '', [], ['']]) {
-      expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
+    for (const emptyToken of [undefined, '', [], ['']]) {
+      expect(() => createCallbackReceiver({ sdkAppId, token: emptyToken as string })).toThrow(TypeError)
     }
     expect(createCallbackReceiver({ sdkAppId, token: null })(body, { SdkAppid: String(sdkAppId) }).fact).toBeDefined()
-    expect(createCallbackReceiver({ sdkAppId, token: ['new-token', token] })(body, signed()).fact).toBeDefined()
+    expect(createCallbackReceiver({ sdkAppId, token: ['new-token', token] })(body, buildSignedQuery()).fact).toBeDefined()
   })
 })

@@ -43,11 +43,11 @@ it('signs each call and sends the right fields to create, update, read, and dest
 
 it('throws a VendorError for a rejection or a dropped connection, and retries a throttled call', async () => {
   const { vendor, client } = await startClient(fail(100004, 'room not exist'), fail(60007), ok(), (response) => response.destroy())
-  const change = () => client.changeRoomOwner({ roomId: 'live-42', newOwner: 'ben' })
+  const changeOwner = () => client.changeRoomOwner({ roomId: 'live-42', newOwner: 'ben' })
 
-  await expect(change()).rejects.toMatchObject({ outcome: 'refused', errorCode: 100004, requestId: 'r-2' })
-  await change()
-  const error: unknown = await change().catch((thrown: unknown) => thrown)
+  await expect(changeOwner()).rejects.toMatchObject({ outcome: 'refused', errorCode: 100004, requestId: 'r-2' })
+  await changeOwner()
+  const error: unknown = await changeOwner().catch((thrown: unknown) => thrown)
 
   expect(error).toBeInstanceOf(VendorError)
   expect(error).toMatchObject({ outcome: 'unknown', errorCode: undefined })

@@ -13,8 +13,8 @@ const parseCallback = (rawBody: string | object, overrides: CallbackOverrides = 
   const { CallbackCommand: bodyCommand } = JSON.parse(body.replace(/^\uFEFF/, '')) as { CallbackCommand?: unknown }
   const command = typeof bodyCommand === 'string' ? bodyCommand : undefined
   const { receivedAt: now = receivedAt, sdkAppId = 1400000000, ...rest } = overrides
-  const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
-  return read({ command, body, receivedFrom: '192.0.2.1', ...rest }, new Date(now).toISOString())
+  const readCallback = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
+  return readCallback({ command, body, receivedFrom: '192.0.2.1', ...rest }, new Date(now).toISOString())
 }
 
 /** Parses a callback and returns the result without the stored evidence. */
@@ -27,9 +27,9 @@ export const translateToFact = (
   body: string | object,
   overrides?: CallbackOverrides,
 ): CallbackRoomEvent & { readonly kind: 'fact'; readonly roomId: string } => {
-  const read = parseCallback(body, overrides)
-  if (read.kind !== 'fact') {
-    throw new Error(JSON.stringify(read))
+  const parsed = parseCallback(body, overrides)
+  if (parsed.kind !== 'fact') {
+    throw new Error(JSON.stringify(parsed))
   }
-  return { kind: 'fact', ...read.fact, roomId: read.fact.fact.data.roomId }
+  return { kind: 'fact', ...parsed.fact, roomId: parsed.fact.fact.data.roomId }
 }

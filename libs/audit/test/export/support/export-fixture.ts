@@ -31,7 +31,7 @@ export const createSigner = (privateKey: KeyObject, name = origin): NoteSigner =
 export const getVerifierString = ({ name, privateKey }: NoteSigner): string => createNoteVerifier(name, createPublicKey(privateKey)).vkey
 
 /** Builds an event as the service would write it. Its ID and salt are derived from `n`. */
-export const buildNumberedEvent = (n: number, stream: string, revision: number, more: Partial<RecordedEvent> = {}): RecordedEvent => {
+export const buildNumberedEvent = (n: number, stream: string, revision: number, overrides: Partial<RecordedEvent> = {}): RecordedEvent => {
   const digits = hash('sha256', `event ${n}`, 'hex')
   const at = new Date(1_700_000_000_000 + n * 1000).toISOString()
   return {
@@ -41,7 +41,7 @@ export const buildNumberedEvent = (n: number, stream: string, revision: number, 
     type: 'OwnerChanged',
     data: { roomId: stream.slice(5), from: `account-${n}`, to: `account-${n + 1}` },
     position: BigInt(n),
-    ...more,
+    ...overrides,
     metadata: {
       schema: 1,
       occurredAt: at,
@@ -50,7 +50,7 @@ export const buildNumberedEvent = (n: number, stream: string, revision: number, 
       source: 'callback',
       timeSource: 'eventTime',
       actor: { kind: 'account', id: `account-${n}` },
-      ...(more.metadata as JsonObject | undefined),
+      ...(overrides.metadata as JsonObject | undefined),
     },
   }
 }
@@ -78,24 +78,24 @@ export const withErasure = (
   at = `2026-03-0${n}T12:00:00.000Z`,
 ): RecordedEvent[] => {
   const erasureId = buildNumberedEvent(-n, '', 0).id
-  const left = events.map((event, index): RecordedEvent => {
+  const redactedEvents = events.map((event, index): RecordedEvent => {
     if (!isErased(event)) {
       return event
     }
     const data = { roomId: event.stream.slice(5), from: `erased:${n}`, to: `erased:${n}` }
     return { ...redactEvent(event, erasureId, data), id: buildNumberedEvent(-1000 * n - index, '', 0).id }
   })
-  const after = [...left]
+  const allEvents = [...redactedEvents]
   const append = (stream: string, type: string, data: JsonObject, metadata: JsonObject = {}): void => {
-    const revision = after.filter((event) => event.stream === stream).length
-    after.push(buildNumberedEvent(after.length, stream, revision, { type, data, metadata: { recordedAt: at, ...metadata } }))
+    const revision = allEvents.filter((event) => event.stream === stream).length
+    allEvents.push(buildNumberedEvent(allEvents.length, stream, revision, { type, data, metadata: { recordedAt: at, ...metadata } }))
   }
   append('erasures', 'ErasureRequested', { erasureId })
-  const ofStreams = Map.groupBy(
-    left.filter((event, index) => event !== events[index]),
+  const erasedEventsByStream = Map.groupBy(
+    redactedEvents.filter((event, index) => event !== events[index]),
     ({ stream }) => (stream.startsWith('room-') ? stream : 'erasures'),
   )
-  for (const [stream, erased] of ofStreams) {
+  for (const [stream, erased] of erasedEventsByStream) {
     append(
       stream,
       'SubjectErased',
@@ -103,7 +103,7 @@ export const withErasure = (
       { remains: erased.map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64')) },
     )
   }
-  return after
+  return allEvents
 }
 
 /** An in-memory ledger whose Merkle tree covers all of its events. */
@@ -118,13 +118,13 @@ export interface FakeLedger extends ExportSource {
 
 export const createFakeLedger = (events: readonly RecordedEvent[], signer = createSigner(generateKey())): FakeLedger => {
   const nodes: Buffer[] = []
-  const readNode = (place: number): Buffer => nodes[place]!
+  const readNode = (nodeIndex: number): Buffer => nodes[nodeIndex]!
   const tree = createIncrementalTree()
   const hashes = events.map((event) => hashLeaf(toMerkleLeaf(event).leaf))
   for (const leafHash of hashes) {
     nodes.push(...tree.append(leafHash))
   }
-  const places = new Map(events.map(({ id }, index) => [id, index]))
+  const indexesById = new Map(events.map(({ id }, index) => [id, index]))
   const store: Pick<EventStore, 'readAll' | 'readStream'> = {
     readAll: async function* ({ after = -1n } = {}) {
       yield* events.filter(({ position }) => position > after)
@@ -137,7 +137,7 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
     store,
     log: {
       streams: ['room-', 'auditAccess', 'erasures'],
-      indexOf: (id) => places.get(id),
+      indexOf: (id) => indexesById.get(id),
       leafHash: (index) => hashes[index]!,
       inclusion: (index, size) => buildInclusionProof(index, size, readNode),
     },
@@ -159,11 +159,11 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
 }
 
 export const trustSigner = (signer: NoteSigner, statements: readonly string[] = []): TrustedKeyLookup => {
-  const read = createTrustedKeyLookup(getVerifierString(signer), statements)
-  if (!read.ok) {
-    throw new Error(read.why)
+  const lookup = createTrustedKeyLookup(getVerifierString(signer), statements)
+  if (!lookup.ok) {
+    throw new Error(lookup.why)
   }
-  return read.trust
+  return lookup.trust
 }
 
 /** Splits the content into chunks that ignore line boundaries, as a file or network stream would. */
