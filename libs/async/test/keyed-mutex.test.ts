@@ -4,20 +4,20 @@ import { KeyedMutex } from '../src/index.js'
 
 it('runs tasks with the same key one at a time, in call order', async () => {
   const mutex = new KeyedMutex()
-  const seen: string[] = []
-  const work = (name: string, ms: number) => async () => {
-    seen.push(`${name} begins`)
+  const steps: string[] = []
+  const createTask = (name: string, ms: number) => async () => {
+    steps.push(`${name} begins`)
     await pause(ms)
-    seen.push(`${name} ends`)
+    steps.push(`${name} ends`)
     return name
   }
   const results = await Promise.all([
-    mutex.runExclusive('room', work('a', 20)),
-    mutex.runExclusive('room', work('b', 5)),
-    mutex.runExclusive('room', work('c', 0)),
+    mutex.runExclusive('room', createTask('a', 20)),
+    mutex.runExclusive('room', createTask('b', 5)),
+    mutex.runExclusive('room', createTask('c', 0)),
   ])
   expect(results).toEqual(['a', 'b', 'c'])
-  expect(seen).toEqual(['a begins', 'a ends', 'b begins', 'b ends', 'c begins', 'c ends'])
+  expect(steps).toEqual(['a begins', 'a ends', 'b begins', 'b ends', 'c begins', 'c ends'])
 })
 
 it('runs tasks with different keys concurrently', async () => {
@@ -44,9 +44,9 @@ it('rejects only the failed task and runs the next one', async () => {
 
 it('removes a key once all of its tasks have finished', async () => {
   const mutex = new KeyedMutex()
-  const work = Array.from({ length: 100 }, (_, n) => mutex.runExclusive(`key ${n % 10}`, async () => pause(1)))
+  const tasks = Array.from({ length: 100 }, (_, n) => mutex.runExclusive(`key ${n % 10}`, async () => pause(1)))
   expect(mutex.lockedKeys).toBe(10)
-  await Promise.all(work)
+  await Promise.all(tasks)
   await pause(0)
   expect(mutex.lockedKeys).toBe(0)
 })

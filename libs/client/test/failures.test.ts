@@ -3,11 +3,11 @@ import { createLedgerClient, LedgerConnectionError } from '#client'
 
 type Step = (request: Request) => Promise<Response>
 
-const page =
+const respondWithPage =
   (cursor: string, ...ids: string[]): Step =>
   async () =>
     Response.json({ events: ids.map((id) => ({ id })), cursor })
-const status =
+const respondWithStatus =
   (code: number, headers = {}): Step =>
   async () =>
     new Response('<h1>Error</h1>', { status: code, headers })
@@ -25,7 +25,7 @@ const createScriptedClient = (...steps: Step[]) => {
 
 describe('a client method', () => {
   it('preserves the path prefix of the base URL and sends the API key', async () => {
-    const { ledger, requests } = createScriptedClient(page('c'))
+    const { ledger, requests } = createScriptedClient(respondWithPage('c'))
 
     await ledger.listEvents()
 
@@ -33,7 +33,7 @@ describe('a client method', () => {
   })
 
   it('sends headers that are passed as a Headers object', async () => {
-    const { ledger, requests } = createScriptedClient(page('c'))
+    const { ledger, requests } = createScriptedClient(respondWithPage('c'))
 
     await ledger.destroyRoom({ roomId: 'live-42' }, { headers: new Headers({ 'Idempotency-Key': 'once' }) })
 
@@ -41,7 +41,7 @@ describe('a client method', () => {
   })
 
   it('sends an array as a comma-separated list, a Date as RFC 3339, and Unix milliseconds unchanged', async () => {
-    const { ledger, requests } = createScriptedClient(page('c'))
+    const { ledger, requests } = createScriptedClient(respondWithPage('c'))
     const from = Date.UTC(2026, 2, 1)
 
     await ledger.getRoomHistory({ roomId: 'live-42', types: ['RoomCreated', 'OwnerChanged'], from, to: new Date(from + 1) })
@@ -54,7 +54,7 @@ describe('a client method', () => {
   })
 
   it('reports the HTTP status when a proxy responds with an error page', async () => {
-    const { ledger } = createScriptedClient(status(502, { 'Retry-After': '3' }))
+    const { ledger } = createScriptedClient(respondWithStatus(502, { 'Retry-After': '3' }))
 
     await expect(ledger.listRooms()).rejects.toMatchObject({ status: 502, type: 'about:blank', problem: undefined, retryAfterSeconds: 3 })
   })
@@ -78,7 +78,7 @@ describe('a client method', () => {
 })
 
 describe('paginate', () => {
-  it('explains its first argument if it is not an operation ID', async () => {
+  it('throws a helpful error if its first argument is not the name of a list method', async () => {
     const { ledger } = createScriptedClient()
 
     await expect(ledger.paginate('listRoom' as 'listRooms').next()).rejects.toThrow(
@@ -102,8 +102,13 @@ describe('followEvents', () => {
   afterEach(() => void vi.useRealTimers())
 
   it('resumes from the last cursor after a temporary failure, and throws on a permanent failure', async () => {
-    const failures = [networkFailure, status(502), status(429), truncatedBody, noResponse]
-    const { ledger, sentValues } = createScriptedClient(page('c0'), ...failures, page('c2', 'a', 'b'), status(401))
+    const failures = [networkFailure, respondWithStatus(502), respondWithStatus(429), truncatedBody, noResponse]
+    const { ledger, sentValues } = createScriptedClient(
+      respondWithPage('c0'),
+      ...failures,
+      respondWithPage('c2', 'a', 'b'),
+      respondWithStatus(401),
+    )
     const onRetry = vi.fn<() => void>()
     const ids: string[] = []
 
@@ -118,27 +123,27 @@ describe('followEvents', () => {
   })
 
   it('waits for the Retry-After delay before retrying', async () => {
-    const { ledger, requests } = createScriptedClient(status(503, { 'Retry-After': '30' }), page('c1', 'a'))
+    const { ledger, requests } = createScriptedClient(respondWithStatus(503, { 'Retry-After': '30' }), respondWithPage('c1', 'a'))
 
-    const first = ledger.followEvents().next()
+    const firstEvent = ledger.followEvents().next()
     await vi.advanceTimersByTimeAsync(29_000)
     expect(requests).toHaveLength(1)
     await vi.advanceTimersByTimeAsync(2_000)
 
-    expect((await first).value).toEqual({ id: 'a' })
+    expect((await firstEvent).value).toEqual({ id: 'a' })
   })
 
   it.each([
     ['a request', noResponse],
-    ['a retry delay', status(503, { 'Retry-After': '30' })],
+    ['a retry delay', respondWithStatus(503, { 'Retry-After': '30' })],
   ])('stops cleanly and leaves no timer running when it is aborted during %s', async (_name, step) => {
     const controller = new AbortController()
-    const first = createScriptedClient(step).ledger.followEvents({ signal: controller.signal }).next()
+    const firstEvent = createScriptedClient(step).ledger.followEvents({ signal: controller.signal }).next()
     await vi.advanceTimersByTimeAsync(1_000)
 
     controller.abort()
 
-    expect(await first).toEqual({ done: true, value: undefined })
+    expect(await firstEvent).toEqual({ done: true, value: undefined })
     expect(vi.getTimerCount()).toBe(0)
   })
 })

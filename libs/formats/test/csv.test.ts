@@ -5,48 +5,48 @@ import { formatCsvRow, decodeCsvCell } from '#formats'
 /** A minimal RFC 4180 parser. */
 const parseCsv = (text: string): string[][] => {
   const rows: string[][] = []
-  let [row, cell, quoted]: [string[], string, boolean] = [[], '', false]
-  for (let at = 0; at < text.length; at += 1) {
-    const char = text[at]!
-    if (quoted) {
+  let [row, cell, isInQuotes]: [string[], string, boolean] = [[], '', false]
+  for (let index = 0; index < text.length; index += 1) {
+    const char = text[index]!
+    if (isInQuotes) {
       if (char !== '"') {
         cell += char
-      } else if (text[at + 1] === '"') {
+      } else if (text[index + 1] === '"') {
         cell += '"'
-        at += 1
+        index += 1
       } else {
-        quoted = false
+        isInQuotes = false
       }
     } else if (char === '"') {
-      quoted = true
+      isInQuotes = true
     } else if (char === ',') {
       row.push(cell)
       cell = ''
-    } else if (char === '\r' && text[at + 1] === '\n') {
+    } else if (char === '\r' && text[index + 1] === '\n') {
       rows.push([...row, cell])
       ;[row, cell] = [[], '']
-      at += 1
+      index += 1
     } else {
       cell += char
     }
   }
-  expect(quoted).toBe(false)
+  expect(isInQuotes).toBe(false)
   return rows
 }
 
 const roundTripCell = (value: unknown): string => {
-  const [[cell, end] = [], ...more] = parseCsv(formatCsvRow([value, 'end']))
-  expect([end, more]).toEqual(['end', []])
+  const [[cell, end] = [], ...extraRows] = parseCsv(formatCsvRow([value, 'end']))
+  expect([end, extraRows]).toEqual(['end', []])
   return cell!
 }
 
 describe('the CSV cell formatter', () => {
   it('round-trips any string without letting a spreadsheet evaluate it', () => {
-    const text = fc.string({
+    const cellValues = fc.string({
       unit: fc.constantFrom('=', '+', '-', '@', '\t', '\r', '\n', ' ', '"', "'", ',', ';', 'a', 'e', '1', '0', '\u200b', '＝', '💥'),
     })
     fc.assert(
-      fc.property(text, (value) => {
+      fc.property(cellValues, (value) => {
         const cell = roundTripCell(value)
         expect(decodeCsvCell(cell)).toBe(value)
         // The only formula allowed is a plain string literal.
@@ -63,7 +63,8 @@ describe('the CSV cell formatter', () => {
     },
   )
 
-  // LibreOffice 7.4 and Gnumeric 1.12 display each of these unchanged. Without the formula, at least one of them or Excel converts it.
+  // With the formula, LibreOffice 7.4 and Gnumeric 1.12 display each value unchanged. Without it, at least one of those programs or Excel
+  // converts the value.
   it.each([
     '0042',
     '7123456789012345678',

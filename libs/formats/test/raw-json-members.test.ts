@@ -19,8 +19,8 @@ describe('readRawJsonMembers', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.constantFrom(0, 1, '\t'), (object, space) => {
         const text = JSON.stringify(object, undefined, space)
-        const parts = readRawJsonMembers(text).map(([name, value]) => [name, JSON.parse(value)])
-        expect(parts).toEqual(Object.entries(JSON.parse(text)))
+        const members = readRawJsonMembers(text).map(([name, value]) => [name, JSON.parse(value)])
+        expect(members).toEqual(Object.entries(JSON.parse(text)))
       }),
       { numRuns: 1000 },
     )

@@ -29,8 +29,8 @@ describe('the list of active rooms', () => {
     await record(store, 'bb', roomEvent(creationRequested('bb', 'op'), 0))
     await waitUntilCaughtUp(roomIndex)
     expect(roomIndex.roomIds({ limit: 3, after: 'a' })).toEqual(['b', 'bb', 'c'])
-    const drawn = new Set(Array.from({ length: 200 }, () => roomIndex.randomActiveRoom()))
-    expect([...drawn].toSorted()).toEqual(['a', 'c', 'd'])
+    const sampledIds = new Set(Array.from({ length: 200 }, () => roomIndex.randomActiveRoom()))
+    expect([...sampledIds].toSorted()).toEqual(['a', 'c', 'd'])
   })
 
   it('reads a page of room IDs by merging two indexes, without sorting', () => {

@@ -4,11 +4,11 @@ import { expect, it } from 'vitest'
 import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import { created, record, roomEvent } from './support/room-events.js'
 
-const rooms = ['r1', 'r2', 'r3']
+const roomIds = ['r1', 'r2', 'r3']
 
 const buildIndex = async () => {
   const store = await openTempStore()
-  for (const id of rooms) {
+  for (const id of roomIds) {
     await record(store, id, roomEvent(created(id, 'anna', { roomName: `name of ${id}` }), 0))
   }
   const file = join(createTempDirectory(), 'directory.db')
@@ -22,12 +22,12 @@ const buildIndex = async () => {
 it('logs a warning and rebuilds the index if even one bit of its file changed while the service was stopped', async () => {
   const { store, file, answer: expectedRooms } = await buildIndex()
   const original = readFileSync(file)
-  const sealText = readFileSync(`${file}-seal`)
+  const shutdownMarker = readFileSync(`${file}-seal`)
   for (let step = 0; step < 25; step += 1) {
     const altered = Buffer.from(original)
     altered[Math.floor((step / 25) * original.length)]! ^= 1 << (step % 8)
     writeFileSync(file, altered)
-    writeFileSync(`${file}-seal`, sealText)
+    writeFileSync(`${file}-seal`, shutdownMarker)
     const roomIndex = await startTestIndex(store, { file })
     await waitUntilCaughtUp(roomIndex)
     expect(itemsOf(roomIndex.listRooms({ limit: 10 }))).toEqual(expectedRooms)

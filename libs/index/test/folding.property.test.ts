@@ -53,11 +53,14 @@ const input = fc.oneof<fc.Arbitrary<[string, RoomEventInput]>[]>(
   roomId.map((id) => [id, { type: 'RoomObserved', data: { roomId: id, exists: false } }]),
   roomId.map((id) => [id, { type: 'RoomMetadataSet', data: { roomId: id, entries: { k: 'v' } } }]),
   // Each operation ID belongs to exactly one room.
-  operation.map((id) => [roomOf(id), fixtures.updateRequested(roomOf(id), `${roomOf(id)}-${id}`, { roomName: 'a' })]),
-  operation.map((id) => [roomOf(id), fixtures.accepted(`${roomOf(id)}-${id}`)]),
-  operation.map((id) => [roomOf(id), fixtures.rejected(`${roomOf(id)}-${id}`)]),
+  operation.map((id) => [
+    getOperationRoom(id),
+    fixtures.updateRequested(getOperationRoom(id), `${getOperationRoom(id)}-${id}`, { roomName: 'a' }),
+  ]),
+  operation.map((id) => [getOperationRoom(id), fixtures.accepted(`${getOperationRoom(id)}-${id}`)]),
+  operation.map((id) => [getOperationRoom(id), fixtures.rejected(`${getOperationRoom(id)}-${id}`)]),
 )
-const roomOf = (operationId: string): string => rooms[operationIds.indexOf(operationId)]!
+const getOperationRoom = (operationId: string): string => rooms[operationIds.indexOf(operationId)]!
 
 const step = fc.oneof(
   {
@@ -81,7 +84,7 @@ interface AppendStep {
   readonly loose: boolean
   readonly found: boolean
 }
-const eventOf = ({ input: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
+const buildEvent = ({ input: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
   fixtures.roomEvent(event, second, {
     id: fixtures.idOf(String(n)),
     // This makes some callbacks more than a minute late.
@@ -92,7 +95,7 @@ const eventOf = ({ input: [, event], second, loose, found }: AppendStep, n: numb
   })
 
 /** Builds a review of an event, which may or may not have an anomaly. */
-const reviewOf = (eventId: string, n: number): EventToAppend => {
+const buildReview = (eventId: string, n: number): EventToAppend => {
   const data = { eventId, kinds: ['late-callback', 'owner-gap'], note: `${n}`, requestedBy: { kind: 'apiKey', id: 'auditor' } }
   return { ...fixtures.roomEvent(fixtures.updated('', {}), 40 + n, { id: fixtures.idOf(String(n)) }), type: reviewEventType, data }
 }
@@ -110,7 +113,7 @@ const foldAllRooms = async (store: EventStore): Promise<Map<string, RoomState>> 
   return states
 }
 
-const rowOf = (id: string, state: RoomState): object => {
+const buildExpectedRow = (id: string, state: RoomState): object => {
   const { destroyedBy: _, statistics: __, ...life } = state.life!
   const pendingOperations = getOpenOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
     operationId,
@@ -118,7 +121,7 @@ const rowOf = (id: string, state: RoomState): object => {
     status,
     requestedAt,
   }))
-  const heardAt = state.facts
+  const vendorHeardAt = state.facts
     .map(({ metadata }) => metadata.recordedAt)
     .toSorted()
     .at(-1)
@@ -127,30 +130,37 @@ const rowOf = (id: string, state: RoomState): object => {
     ...life,
     ...getLifeStatistics(state.life!, state.operations),
     revision: state.factRevision,
-    vendorHeardAt: heardAt,
+    vendorHeardAt,
     pendingOperations,
     flags: computeRoomFlags(state),
   }
 }
 
-const intervalsOf = (owner: string, id: string, { facts: sorted }: RoomState): unknown[] =>
-  readOwnerTrail(sorted.map(toOwnerTrailEntry)).items.flatMap(({ to, life, since, until }) =>
+const getOwnershipPeriods = (owner: string, id: string, { facts }: RoomState): unknown[] =>
+  readOwnerTrail(facts.map(toOwnerTrailEntry)).items.flatMap(({ to, life, since, until }) =>
     to === owner ? [[id, life, since, until]] : [],
   )
 
-const expectAsFolded = async (roomIndex: RoomIndex, store: EventStore): Promise<void> => {
+const expectIndexToMatchFullFold = async (roomIndex: RoomIndex, store: EventStore): Promise<void> => {
   const states = await foldAllRooms(store)
-  const known = [...states].filter(([, state]) => state.life)
+  const knownRooms = [...states].filter(([, state]) => state.life)
   expect(readAllPages((cursor) => roomIndex.listRooms({ limit: 2, sort: 'roomId', ...(cursor && { cursor }) }))).toEqual(
-    known.map(([id, state]) => rowOf(id, state)),
+    knownRooms.map(([id, state]) => buildExpectedRow(id, state)),
   )
   for (const owner of accounts) {
-    const theirs = known.filter(([, { life }]) => life?.owner === owner).map(([id]) => id)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(theirs)
-    const owned = itemsOf(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [id, life, since, until])
-    expect(owned.toSorted(compareJson)).toEqual([...states].flatMap(([id, state]) => intervalsOf(owner, id, state)).toSorted(compareJson))
+    const ownedRoomIds = knownRooms.filter(([, { life }]) => life?.owner === owner).map(([id]) => id)
+    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(ownedRoomIds)
+    const periods = itemsOf(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [
+      id,
+      life,
+      since,
+      until,
+    ])
+    expect(periods.toSorted(compareJson)).toEqual(
+      [...states].flatMap(([id, state]) => getOwnershipPeriods(owner, id, state)).toSorted(compareJson),
+    )
   }
-  const operations = [...states.values()].flatMap((state) => state.operations).toSorted(newestFirst)
+  const operations = [...states.values()].flatMap((state) => state.operations).toSorted(compareNewestFirst)
   expect(itemsOf(roomIndex.listOperations({ limit: 500 }))).toEqual(operations)
   expect(roomIndex.openOperations({ limit: 500 })).toEqual(operations.filter(isOperationOpen).toReversed())
   expect(roomIndex.roomsToReconcile({ limit: 500 })).toEqual(
@@ -158,87 +168,96 @@ const expectAsFolded = async (roomIndex: RoomIndex, store: EventStore): Promise<
   )
   const broadcasts = [...states].flatMap(([id, state]) => buildBroadcasts(id, state))
   const now = Date.parse(fixtures.at(10_000))
-  const listed = readAllPages((cursor) => roomIndex.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
-  expect(listed.toSorted(compareJson)).toEqual(broadcasts.map((row) => toBroadcastView(row, now)).toSorted(compareJson))
-  const whole = { key: 'all', from: 0, to: Date.parse(fixtures.at(10_000)) }
-  const [sum] = await roomIndex.sumBroadcasts('day', [whole], whole.to)
-  expect(sum?.broadcasts ?? 0).toBe(broadcasts.length)
+  const listedBroadcasts = readAllPages((cursor) =>
+    roomIndex.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now),
+  )
+  expect(listedBroadcasts.toSorted(compareJson)).toEqual(broadcasts.map((row) => toBroadcastView(row, now)).toSorted(compareJson))
+  const fullRange = { key: 'all', from: 0, to: Date.parse(fixtures.at(10_000)) }
+  const [totals] = await roomIndex.sumBroadcasts('day', [fullRange], fullRange.to)
+  expect(totals?.broadcasts ?? 0).toBe(broadcasts.length)
   const anomalies = [...states]
     .flatMap(([id, state]) => findRoomAnomalies(id, state, { lateMs: defaultLateCallbackMs }))
-    .toSorted(newestKnownFirst)
+    .toSorted(compareNewestKnownFirst)
   expect(readAllPages((cursor) => roomIndex.listAnomalies({ limit: 2, ...(cursor && { cursor }) }))).toEqual(anomalies)
   const reviewed = anomalies.filter(({ reviews }) => reviews)
   const total = Object.fromEntries(
     Map.groupBy(reviewed, ({ kind }) => kind)
       .entries()
-      .map(([kind, all]) => [kind, all.length]),
+      .map(([kind, group]) => [kind, group.length]),
   )
   expect(roomIndex.listAnomalies({ limit: 500, reviewed: true })).toEqual({ items: reviewed, nextCursor: null, total })
   const unreported = [...states.values()].flatMap(findUnreportedChanges)
-  const callbackFacts = [...states.values()].flatMap(({ facts: sorted }) => sorted.filter(({ metadata }) => metadata.source === 'callback'))
+  const callbackFacts = [...states.values()].flatMap(({ facts }) => facts.filter(({ metadata }) => metadata.source === 'callback'))
   expect(roomIndex.summarizeUnreported('')).toEqual({
     changes: unreported.length,
     unexplainedOwners: unreported.filter(({ isUnexplainedOwner }) => isUnexplainedOwner).length,
-    foundAt: newestOf(unreported),
-    callbackAt: newestOf(callbackFacts.map(({ metadata }) => metadata)),
+    foundAt: getLatestRecordedAt(unreported),
+    callbackAt: getLatestRecordedAt(callbackFacts.map(({ metadata }) => metadata)),
   })
 }
-const newestOf = (all: readonly { readonly recordedAt: string }[]): string | null =>
-  all
+const getLatestRecordedAt = (records: readonly { readonly recordedAt: string }[]): string | null =>
+  records
     .map(({ recordedAt }) => recordedAt)
     .toSorted()
     .at(-1) ?? null
 const compareJson = (a: unknown, b: unknown): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
-const newestKnownFirst = (a: Anomaly, b: Anomaly): number => {
-  const keyOf = ({ knownAt, occurredAt, roomId: room, eventIds, kind }: Anomaly) =>
+const compareNewestKnownFirst = (a: Anomaly, b: Anomaly): number => {
+  const getSortKey = ({ knownAt, occurredAt, roomId: room, eventIds, kind }: Anomaly) =>
     [knownAt, occurredAt, room, eventIds.at(-1), kind].join()
-  return keyOf(a) < keyOf(b) ? 1 : -1
+  return getSortKey(a) < getSortKey(b) ? 1 : -1
 }
-const newestFirst = (a: Operation, b: Operation): number =>
+const compareNewestFirst = (a: Operation, b: Operation): number =>
   `${b.requestedAt}${b.operationId}` < `${a.requestedAt}${a.operationId}` ? -1 : 1
 
-const appendStep = (event: RoomEventInput, second: number, found = false) =>
+const createAppendStep = (event: RoomEventInput, second: number, found = false) =>
   ({ kind: 'append', input: ['r1', event] as [string, RoomEventInput], second, loose: false, mine: false, found }) as const
 /**
  * A callback in the same millisecond as a reconciliation check reports the previous owner. The owner that the check found counts as a
  * change only after that callback arrives.
  */
-const tiedWithCheck = [
-  appendStep({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),
+const callbackTiedWithCheck = [
+  createAppendStep({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),
   { kind: 'wait' } as const,
-  appendStep(fixtures.ownerChanged('r1', undefined, 'berta'), 10, true),
-  appendStep(fixtures.accepted('r1-op-1'), 0),
-  appendStep({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
-  appendStep(fixtures.ownerChanged('r1', 'anna', 'anna'), 10),
+  createAppendStep(fixtures.ownerChanged('r1', undefined, 'berta'), 10, true),
+  createAppendStep(fixtures.accepted('r1-op-1'), 0),
+  createAppendStep({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
+  createAppendStep(fixtures.ownerChanged('r1', 'anna', 'anna'), 10),
 ]
 
 describe('the room index', () => {
   it('matches a full fold of the log after any sequence of events, restarts, crashes, and rebuilds', async () => {
     const tempDir = createTempDirectory()
-    let files = 0
+    let fileCount = 0
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 40 }),
         fc.integer({ min: 1, max: 6 }),
         fc.constantFrom(1, 6, 1000),
         fc.constantFrom(undefined, { min: 1, max: 2 }),
-        async (steps, batchSize, cacheSize, held) => {
+        async (steps, batchSize, cacheSize, compactionLimits) => {
           const store = createMemoryStore()
           const problems: string[] = []
           const logger = collectMessages(problems)
-          let file = join(tempDir, `${(files += 1)}.db`)
-          const open = async (): Promise<RoomIndex> => {
-            const opened = await openRoomIndex({ file, store, batchSize, cacheSize, logger, ...(held && { compactionLimits: held }) })
-            await opened.start()
-            return opened
+          let file = join(tempDir, `${(fileCount += 1)}.db`)
+          const openIndex = async (): Promise<RoomIndex> => {
+            const openedIndex = await openRoomIndex({
+              file,
+              store,
+              batchSize,
+              cacheSize,
+              logger,
+              ...(compactionLimits && { compactionLimits }),
+            })
+            await openedIndex.start()
+            return openedIndex
           }
-          let roomIndex = await open()
+          let roomIndex = await openIndex()
           try {
             const requestedIds = new Set<string>()
             const roomByStep = new Map<number, string>()
-            for (const [n, next] of steps.entries()) {
-              if (next.kind === 'append' && 'input' in next) {
-                const [id, event] = next.input
+            for (const [n, currentStep] of steps.entries()) {
+              if (currentStep.kind === 'append' && 'input' in currentStep) {
+                const [id, event] = currentStep.input
                 const operationId = 'operationId' in event.data ? event.data.operationId : undefined
                 if (event.type === 'RoomUpdateRequested' && requestedIds.has(operationId!)) {
                   continue
@@ -246,37 +265,37 @@ describe('the room index', () => {
                 if (operationId !== undefined) {
                   requestedIds.add(operationId)
                 }
-                const confirms = operationId === undefined && next.mine ? `${id}-op-${rooms.indexOf(id) + 1}` : undefined
-                await fixtures.record(store, id, eventOf(next, n, confirms))
+                const confirmedOperationId = operationId === undefined && currentStep.mine ? `${id}-op-${rooms.indexOf(id) + 1}` : undefined
+                await fixtures.record(store, id, buildEvent(currentStep, n, confirmedOperationId))
                 roomByStep.set(n, id)
-              } else if (next.kind === 'review' && 'of' in next) {
-                const [of, id] = [...roomByStep][next.of % roomByStep.size] ?? []
+              } else if (currentStep.kind === 'review' && 'of' in currentStep) {
+                const [reviewedStep, id] = [...roomByStep][currentStep.of % roomByStep.size] ?? []
                 if (id !== undefined) {
-                  await fixtures.record(store, id, reviewOf(fixtures.idOf(String(of)), n))
+                  await fixtures.record(store, id, buildReview(fixtures.idOf(String(reviewedStep)), n))
                 }
-              } else if (next.kind === 'wait') {
+              } else if (currentStep.kind === 'wait') {
                 await waitUntilCaughtUp(roomIndex)
-              } else if (next.kind === 'rebuild') {
+              } else if (currentStep.kind === 'rebuild') {
                 await roomIndex.rebuild()
               } else {
-                const crashed = join(tempDir, `${(files += 1)}.db`)
+                const crashedFile = join(tempDir, `${(fileCount += 1)}.db`)
                 // Copy the files as a process that is killed now would leave them.
-                if (next.kind === 'crash') {
-                  for (const end of ['', '-wal']) {
-                    if (existsSync(file + end)) {
-                      copyFileSync(file + end, crashed + end)
+                if (currentStep.kind === 'crash') {
+                  for (const suffix of ['', '-wal']) {
+                    if (existsSync(file + suffix)) {
+                      copyFileSync(file + suffix, crashedFile + suffix)
                     }
                   }
                 }
                 await roomIndex.stop()
-                if (next.kind === 'crash') {
-                  file = crashed
+                if (currentStep.kind === 'crash') {
+                  file = crashedFile
                 }
-                roomIndex = await open()
+                roomIndex = await openIndex()
               }
             }
             await waitUntilCaughtUp(roomIndex)
-            await expectAsFolded(roomIndex, store)
+            await expectIndexToMatchFullFold(roomIndex, store)
             expect(problems).toEqual([])
           } finally {
             await roomIndex.stop()
@@ -284,7 +303,7 @@ describe('the room index', () => {
           }
         },
       ),
-      { numRuns: casesOf(400), examples: [[tiedWithCheck, 1, 1, undefined]] },
+      { numRuns: casesOf(400), examples: [[callbackTiedWithCheck, 1, 1, undefined]] },
     )
   })
 })

@@ -18,10 +18,10 @@ describe('the room index, when following the event log', () => {
     expect(await roomIndex.waitFor((await store.head()) + 1n, 20)).toBe(false)
     expect(await roomIndex.waitFor(-1n, 0)).toBe(true)
 
-    const early = roomIndex.waitFor((await store.head()) + 2n, 10_000)
+    const pendingWait = roomIndex.waitFor((await store.head()) + 2n, 10_000)
     await recordRoom(store, 'r2')
     await recordRoom(store, 'r3')
-    expect(await early).toBe(true)
+    expect(await pendingWait).toBe(true)
   })
 
   it('advances its position past events that are not in a room stream', async () => {
@@ -36,19 +36,19 @@ describe('the room index, when following the event log', () => {
   })
 
   it('removes only the room whose stream was deleted from the store', async () => {
-    const memory = createMemoryStore()
-    const reporting: EventStore = {
-      ...memory,
+    const memoryStore = createMemoryStore()
+    const storeWithDeletion: EventStore = {
+      ...memoryStore,
       async *follow(options) {
-        for await (const batch of memory.follow(options)) {
+        for await (const batch of memoryStore.follow(options)) {
           yield batch.events.some(({ stream }) => stream === 'room-r2') ? { ...batch, deleted: ['room-r1'] } : batch
         }
       },
     }
-    await recordRoom(memory, 'r1')
-    const roomIndex = await startTestIndex(reporting)
+    await recordRoom(memoryStore, 'r1')
+    const roomIndex = await startTestIndex(storeWithDeletion)
     await waitUntilCaughtUp(roomIndex)
-    await recordRoom(memory, 'r2')
+    await recordRoom(memoryStore, 'r2')
     await waitUntilCaughtUp(roomIndex)
     expect(itemsOf(roomIndex.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
   })
@@ -63,12 +63,12 @@ describe('the room index, when following the event log', () => {
   })
 
   it('logs store failures and resumes without missing events', async () => {
-    const memory = createMemoryStore()
+    const memoryStore = createMemoryStore()
     let failuresLeft = 3
     const flakyStore: EventStore = {
-      ...memory,
+      ...memoryStore,
       async *follow(options) {
-        for await (const batch of memory.follow(options)) {
+        for await (const batch of memoryStore.follow(options)) {
           const [first, second] = batch.events
           if (failuresLeft > 0 && first && second) {
             failuresLeft -= 1
@@ -80,7 +80,7 @@ describe('the room index, when following the event log', () => {
       },
     }
     for (let n = 0; n < 20; n += 1) {
-      await recordRoom(memory, `r${n}`)
+      await recordRoom(memoryStore, `r${n}`)
     }
     const roomIndex = await startTestIndex(flakyStore, { batchSize: 2 })
     await waitUntilCaughtUp(roomIndex)
@@ -106,15 +106,15 @@ describe('the room index, when following the event log', () => {
   })
 
   it('aborts a failed subscription before it opens the next one, and counts the failures', async () => {
-    const memory = createMemoryStore()
+    const memoryStore = createMemoryStore()
     const steps: string[] = []
     const store: EventStore = {
-      ...memory,
+      ...memoryStore,
       follow: (options) => {
         steps.push('subscribe')
         // Use a listener. Without one, a signal from `AbortSignal.any` can miss an abort whose source has been garbage collected.
         options?.signal?.addEventListener('abort', () => steps.push('abort'))
-        return memory.follow(options)
+        return memoryStore.follow(options)
       },
       last: () => Promise.reject(new Error('the line broke')),
     }
@@ -132,16 +132,16 @@ describe('the room index, when following the event log', () => {
     await waitUntilCaughtUp(roomIndex)
     await store.close()
     await eventually(() => roomIndex.messages.length > 0)
-    const waiting = roomIndex.waitFor(99n, 600_000)
+    const pendingWait = roomIndex.waitFor(99n, 600_000)
     await roomIndex.stop()
-    expect(await waiting).toBe(false)
+    expect(await pendingWait).toBe(false)
     await roomIndex.stop()
   })
 
   it('subscribes only once when started twice', async () => {
-    const memory = createMemoryStore()
+    const memoryStore = createMemoryStore()
     let subscriptions = 0
-    const store: EventStore = { ...memory, follow: (options) => ((subscriptions += 1), memory.follow(options)) }
+    const store: EventStore = { ...memoryStore, follow: (options) => ((subscriptions += 1), memoryStore.follow(options)) }
     const roomIndex = await openRoomIndex({ file: `${createTempDirectory()}/directory.db`, store })
     await Promise.all([roomIndex.start(), roomIndex.start()])
     await waitUntilCaughtUp(roomIndex)

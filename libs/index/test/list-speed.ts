@@ -7,12 +7,12 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { openRoomIndex, type PageRequest, type RoomFilter } from '../src/index.js'
 import { created, destroyed, ownerChanged, roomEvent, updateRequested } from './support/room-events.js'
 
-const rooms = Number(process.argv[2] ?? 100_000)
+const roomCount = Number(process.argv[2] ?? 100_000)
 const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-list-speed-'))
 const file = join(tempDir, 'directory.db')
-const seconds = (since: number): string => ((performance.now() - since) / 1000).toFixed(1)
+const formatSecondsSince = (startedAt: number): string => ((performance.now() - startedAt) / 1000).toFixed(1)
 
-const infoOf = (n: number): object => ({
+const createRoomInfo = (n: number): object => ({
   roomName: `Evening song number ${n}`,
   category: [n % 50],
   activityStatus: n % 3,
@@ -24,18 +24,18 @@ const infoOf = (n: number): object => ({
 
 try {
   const store = await openSqliteEventStore(join(tempDir, 'store.db'))
-  for (let start = 0; start < rooms; start += 1000) {
+  for (let start = 0; start < roomCount; start += 1000) {
     await Promise.all(
       Array.from({ length: 1000 }, (_, i) => {
         const n = start + i
-        const roomId = `room-${((n * 7919) % rooms).toString(36)}`
+        const roomId = `room-${((n * 7919) % roomCount).toString(36)}`
         const owner = `account-${n % 5000}`
-        const second = (n * 31) % rooms
+        const second = (n * 31) % roomCount
         return store.append(
           `room-${roomId}`,
           [
             roomEvent(updateRequested(roomId, `operation-${n}`, { roomName: 'x' }), second),
-            roomEvent(created(roomId, owner, infoOf(n)), second),
+            roomEvent(created(roomId, owner, createRoomInfo(n)), second),
             roomEvent(ownerChanged(roomId, owner, `account-${(n + 1) % 5000}`), second + 60),
             // One room in a hundred is still active.
             ...(n % 100 === 0 ? [] : [roomEvent(destroyed(roomId), second + 120)]),
@@ -45,55 +45,55 @@ try {
       }),
     )
   }
-  let since = performance.now()
-  const building = await openRoomIndex({ file, store })
-  await building.start()
-  await building.catchUp(600_000)
-  console.log(`${rooms} rooms, 4 events each: built in ${seconds(since)} s, ${Math.round(statSync(file).size / 1e6)} MB`)
-  await building.stop()
-  since = performance.now()
+  let startedAt = performance.now()
+  const initialIndex = await openRoomIndex({ file, store })
+  await initialIndex.start()
+  await initialIndex.catchUp(600_000)
+  console.log(`${roomCount} rooms, 4 events each: built in ${formatSecondsSince(startedAt)} s, ${Math.round(statSync(file).size / 1e6)} MB`)
+  await initialIndex.stop()
+  startedAt = performance.now()
   const roomIndex = await openRoomIndex({ file, store })
-  console.log(`reopened in ${seconds(since)} s`)
+  console.log(`reopened in ${formatSecondsSince(startedAt)} s`)
 
   const measure = (name: string, query: () => unknown): void => {
-    const first = performance.now()
+    const firstStartedAt = performance.now()
     query()
-    const cold = performance.now() - first
+    const coldMs = performance.now() - firstStartedAt
     const times = Array.from({ length: 20 }, () => {
-      const begin = performance.now()
+      const queryStartedAt = performance.now()
       query()
-      return performance.now() - begin
+      return performance.now() - queryStartedAt
     }).toSorted((a, b) => a - b)
-    console.log(`${name.padEnd(52)} median ${times[10]!.toFixed(2)} ms, worst ${times[19]!.toFixed(2)} ms, first ${cold.toFixed(2)} ms`)
+    console.log(`${name.padEnd(52)} median ${times[10]!.toFixed(2)} ms, worst ${times[19]!.toFixed(2)} ms, first ${coldMs.toFixed(2)} ms`)
   }
-  const list = (name: string, query: RoomFilter & Partial<PageRequest>): void =>
+  const measureList = (name: string, query: RoomFilter & Partial<PageRequest>): void =>
     measure(name, () => roomIndex.listRooms({ limit: 50, ...query }))
-  list('newest', {})
-  list('newest, 500', { limit: 500 })
-  list('by creation', { sort: 'createdAt' })
-  list('by id', { sort: 'roomId' })
+  measureList('newest', {})
+  measureList('newest, 500', { limit: 500 })
+  measureList('by creation', { sort: 'createdAt' })
+  measureList('by id', { sort: 'roomId' })
   let cursor: string | undefined
   for (let page = 0; page < 100; page += 1) {
-    const found = roomIndex.listRooms({ limit: 500, ...(cursor !== undefined && { cursor }) })
-    cursor = ('nextCursor' in found && found.nextCursor) || undefined
+    const result = roomIndex.listRooms({ limit: 500, ...(cursor !== undefined && { cursor }) })
+    cursor = ('nextCursor' in result && result.nextCursor) || undefined
   }
-  list('page 101 of 500', { limit: 50, ...(cursor !== undefined && { cursor }) })
-  list('active', { status: 'active' })
-  list('active, by creation', { status: 'active', sort: '-createdAt' })
-  list('by owner', { owner: 'account-77' })
-  list('by owner, by id', { owner: 'account-77', sort: 'roomId' })
-  list('category', { category: 7 })
-  list('updated since, by creation', {
-    updatedSince: new Date(Date.UTC(2026, 2, 26, 17) + (rooms - 1000) * 1000).toISOString(),
+  measureList('page 101 of 500', { limit: 50, ...(cursor !== undefined && { cursor }) })
+  measureList('active', { status: 'active' })
+  measureList('active, by creation', { status: 'active', sort: '-createdAt' })
+  measureList('by owner', { owner: 'account-77' })
+  measureList('by owner, by id', { owner: 'account-77', sort: 'roomId' })
+  measureList('category', { category: 7 })
+  measureList('updated since, by creation', {
+    updatedSince: new Date(Date.UTC(2026, 2, 26, 17) + (roomCount - 1000) * 1000).toISOString(),
     sort: 'createdAt',
   })
-  list('q with many matches', { q: 'song' })
-  list('q with one match', { q: 'NUMBER 54321' })
-  list('q with no match', { q: 'nowhere' })
-  list('q with no match, by creation', { q: 'nowhere', sort: 'createdAt' })
-  list('q with no match, by id', { q: 'nowhere', sort: 'roomId' })
-  list('q with no match, active', { q: 'nowhere', status: 'active' })
-  list('category with no match, destroyed', { category: 77, status: 'destroyed' })
+  measureList('q with many matches', { q: 'song' })
+  measureList('q with one match', { q: 'NUMBER 54321' })
+  measureList('q with no match', { q: 'nowhere' })
+  measureList('q with no match, by creation', { q: 'nowhere', sort: 'createdAt' })
+  measureList('q with no match, by id', { q: 'nowhere', sort: 'roomId' })
+  measureList('q with no match, active', { q: 'nowhere', status: 'active' })
+  measureList('category with no match, destroyed', { category: 77, status: 'destroyed' })
   measure('ownerships of an account', () => roomIndex.ownerships('account-77', { limit: 50 }))
   measure('operation by id', () => roomIndex.findOperation('operation-777'))
   measure('operations of a requester', () => roomIndex.listOperations({ limit: 50, requestedBy: 'dashboard' }))
@@ -104,15 +104,15 @@ try {
   const lags: number[] = []
   for (let n = 0; n < 200; n += 1) {
     const roomId = `live-${n}`
-    const appended = await store.append(`room-${roomId}`, [roomEvent(created(roomId, 'anna', infoOf(n)), n)], 'noStream')
-    const begin = performance.now()
-    if (appended.ok) {
-      await roomIndex.waitFor(appended.position, 10_000)
+    const appendResult = await store.append(`room-${roomId}`, [roomEvent(created(roomId, 'anna', createRoomInfo(n)), n)], 'noStream')
+    const appendedAt = performance.now()
+    if (appendResult.ok) {
+      await roomIndex.waitFor(appendResult.position, 10_000)
     }
-    lags.push(performance.now() - begin)
+    lags.push(performance.now() - appendedAt)
   }
-  const sorted = lags.toSorted((a, b) => a - b)
-  console.log(`indexing lag: median ${sorted[100]!.toFixed(2)} ms, worst of 200 ${sorted[199]!.toFixed(2)} ms`)
+  const sortedLags = lags.toSorted((a, b) => a - b)
+  console.log(`indexing lag: median ${sortedLags[100]!.toFixed(2)} ms, worst of 200 ${sortedLags[199]!.toFixed(2)} ms`)
   await roomIndex.stop()
   await store.close()
 } finally {

@@ -29,14 +29,14 @@ describe('indexing on-air streams', () => {
   })
 
   it('keeps the events of the other rooms if one rewritten stream cannot be read', async () => {
-    const memory = createMemoryStore()
+    const memoryStore = createMemoryStore()
     const store: EventStore = {
-      ...memory,
+      ...memoryStore,
       async *readStream(stream, options) {
         if (stream === 'onAir-protected') {
           throw new StreamAccessDeniedError(stream, 'Access denied')
         }
-        yield* memory.readStream(stream, options)
+        yield* memoryStore.readStream(stream, options)
       },
     }
     await takeSeat(store, 'protected')
@@ -50,12 +50,12 @@ describe('indexing on-air streams', () => {
   })
 
   it('keeps reporting a restricted stream after its events were rewritten', async () => {
-    const memory = createMemoryStore()
+    const memoryStore = createMemoryStore()
     const store: EventStore = {
-      ...memory,
+      ...memoryStore,
       inspectStream: async () => ({ restriction: 'limited', firstRevision: 0 }),
       async *follow(options) {
-        for await (const batch of memory.follow(options)) {
+        for await (const batch of memoryStore.follow(options)) {
           yield { ...batch, reconfigured: batch.events.map(({ stream }) => stream) }
         }
       },

@@ -72,21 +72,21 @@ describe('the operation index', () => {
       [{ since: at(6) }, []],
     ]
     for (const [filter, ids] of cases) {
-      const listed = readAllPages((cursor) => roomIndex.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
-      expect([filter, listed.map(({ operationId }) => operationId)]).toEqual([filter, ids])
+      const operations = readAllPages((cursor) => roomIndex.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
+      expect([filter, operations.map(({ operationId }) => operationId)]).toEqual([filter, ids])
     }
   })
 
   it('pages through pending operations, oldest first, and excludes completed ones', async () => {
     const { store, roomIndex } = await setUp()
-    const open = roomIndex.openOperations({ limit: 10 })
-    expect(open.map(({ operationId }) => operationId)).toEqual(['op-b', 'op-c'])
-    expect(roomIndex.openOperations({ limit: 1 })).toEqual([open[0]])
-    expect(roomIndex.openOperations({ limit: 10, after: open[0]! })).toEqual([open[1]])
-    expect(roomIndex.openOperations({ limit: 10, after: open[1]! })).toEqual([])
+    const openOperations = roomIndex.openOperations({ limit: 10 })
+    expect(openOperations.map(({ operationId }) => operationId)).toEqual(['op-b', 'op-c'])
+    expect(roomIndex.openOperations({ limit: 1 })).toEqual([openOperations[0]])
+    expect(roomIndex.openOperations({ limit: 10, after: openOperations[0]! })).toEqual([openOperations[1]])
+    expect(roomIndex.openOperations({ limit: 10, after: openOperations[1]! })).toEqual([])
 
     await record(store, 'r1', roomEvent(rejected('op-b'), 9))
     await waitUntilCaughtUp(roomIndex)
-    expect(roomIndex.openOperations({ limit: 10 })).toEqual([open[1]])
+    expect(roomIndex.openOperations({ limit: 10 })).toEqual([openOperations[1]])
   })
 })

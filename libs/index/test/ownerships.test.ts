@@ -10,14 +10,14 @@ const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   }
   const roomIndex = await startTestIndex(store)
   await waitUntilCaughtUp(roomIndex)
-  const of = (account: string) =>
+  const listPeriods = (account: string) =>
     itemsOf(roomIndex.ownerships(account, { limit: 100 })).map(({ roomId, life, since, until }) => [roomId, life, since, until])
-  return { store, roomIndex, of }
+  return { store, roomIndex, of: listPeriods }
 }
 
 describe("the query for an account's ownership periods", () => {
   it('lists ownership periods across all rooms and broadcasts, newest first', async () => {
-    const { roomIndex, of } = await setUp({
+    const { roomIndex, of: listPeriods } = await setUp({
       r1: [
         roomEvent(created('r1', 'anna'), 0),
         roomEvent(ownerChanged('r1', 'anna', 'berta'), 10),
@@ -27,22 +27,22 @@ describe("the query for an account's ownership periods", () => {
       ],
       r2: [roomEvent(created('r2', 'anna'), 5)],
     })
-    const annas = [
+    const annaPeriods = [
       ['r1', 2, at(40), null],
       ['r1', 1, at(20), at(30)],
       ['r2', 1, at(5), null],
       ['r1', 1, at(0), at(10)],
     ]
-    expect(of('anna')).toEqual(annas)
-    expect(of('berta')).toEqual([['r1', 1, at(10), at(20)]])
-    expect(of('nobody')).toEqual([])
-    const paged = readAllPages((cursor) => roomIndex.ownerships('anna', { limit: 1, ...(cursor && { cursor }) }))
-    expect(paged.map(({ roomId, since }) => [roomId, since])).toEqual(annas.map(([roomId, , since]) => [roomId, since]))
+    expect(listPeriods('anna')).toEqual(annaPeriods)
+    expect(listPeriods('berta')).toEqual([['r1', 1, at(10), at(20)]])
+    expect(listPeriods('nobody')).toEqual([])
+    const pagedPeriods = readAllPages((cursor) => roomIndex.ownerships('anna', { limit: 1, ...(cursor && { cursor }) }))
+    expect(pagedPeriods.map(({ roomId, since }) => [roomId, since])).toEqual(annaPeriods.map(([roomId, , since]) => [roomId, since]))
   })
 
   it("reports a null start time for the previous owner if the room's creation was never recorded", async () => {
     const change = roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { id: idOf('change') })
-    const { roomIndex, of } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
+    const { roomIndex, of: listPeriods } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
     expect(itemsOf(roomIndex.ownerships('anna', { limit: 9 }))).toEqual([
       {
         roomId: 'r1',
@@ -55,54 +55,58 @@ describe("the query for an account's ownership periods", () => {
         link: 'inferred',
       },
     ])
-    expect(of('berta')).toEqual([['r1', 1, at(10), null]])
+    expect(listPeriods('berta')).toEqual([['r1', 1, at(10), null]])
   })
 
   it('lists a previous owner with an unknown start time, and fills in the time when the missing callback arrives', async () => {
-    const { store, roomIndex, of } = await setUp({
+    const {
+      store,
+      roomIndex,
+      of: listPeriods,
+    } = await setUp({
       r1: [roomEvent(created('r1', 'anna'), 0), roomEvent(ownerChanged('r1', 'berta', 'carla'), 20)],
     })
-    expect(of('berta')).toEqual([['r1', 1, null, at(20)]])
+    expect(listPeriods('berta')).toEqual([['r1', 1, null, at(20)]])
 
     await record(store, 'r1', roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { recordedAt: at(30) }))
     await waitUntilCaughtUp(roomIndex)
-    expect(of('berta')).toEqual([['r1', 1, at(10), at(20)]])
-    expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
+    expect(listPeriods('berta')).toEqual([['r1', 1, at(10), at(20)]])
+    expect(listPeriods('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
   it('does not list a period twice when a late callback contradicts an owner change that reconciliation found', async () => {
     const inferred = { source: 'reconciliation', timeSource: 'observed' } as const
-    const { of } = await setUp({
+    const { of: listPeriods } = await setUp({
       r1: [
         roomEvent(created('r1', 'anna'), 0),
         roomEvent(ownerChanged('r1', 'anna', 'carla'), 20, inferred),
         roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { recordedAt: at(30) }),
       ],
     })
-    expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
+    expect(listPeriods('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
   it('sorts a period with an unknown start time last', async () => {
-    const { of } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
-    expect(of('anna')).toEqual([
+    const { of: listPeriods } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
+    expect(listPeriods('anna')).toEqual([
       ['r2', 1, at(0), null],
       ['r1', 1, null, null],
     ])
   })
 
   it("renumbers a room's broadcasts when a late event reveals an earlier broadcast", async () => {
-    const { store, roomIndex, of } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
+    const { store, roomIndex, of: listPeriods } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'x' }), 5, { recordedAt: at(20) }))
     await waitUntilCaughtUp(roomIndex)
-    expect(of('anna')).toEqual([['r1', 2, at(10), null]])
+    expect(listPeriods('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
   it('includes a room only if an event that mentions the account had been recorded by the knownAt time', async () => {
     const { roomIndex } = await setUp({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })
-    const rooms = (second: number) => roomIndex.roomsPossiblyOwnedBy('anna', { knownAt: at(second), from: '', limit: 9 })
-    expect([rooms(9), rooms(10)]).toEqual([[], ['r1']])
+    const listCandidateRooms = (second: number) => roomIndex.roomsPossiblyOwnedBy('anna', { knownAt: at(second), from: '', limit: 9 })
+    expect([listCandidateRooms(9), listCandidateRooms(10)]).toEqual([[], ['r1']])
   })
 
   it('omits rooms that the account could not have owned at the requested time', async () => {
@@ -111,17 +115,18 @@ describe("the query for an account's ownership periods", () => {
       held: [roomEvent(created('held', 'anna'), 3, { recordedAt: at(30) })],
       named: [roomEvent(ownerChanged('named', 'anna', 'berta'), 1)],
     })
-    const rooms = (account: string, query: object, from = '') => roomIndex.roomsPossiblyOwnedBy(account, { from, limit: 9, ...query })
-    expect(rooms('anna', { at: at(4) })).toEqual(['ended', 'held'])
-    expect(rooms('anna', { at: at(2) })).toEqual(['ended'])
-    expect(rooms('anna', { at: at(5) })).toEqual(['held'])
-    expect(rooms('anna', { knownAt: at(29) })).toEqual(['ended', 'named'])
+    const listCandidateRooms = (account: string, query: object, from = '') =>
+      roomIndex.roomsPossiblyOwnedBy(account, { from, limit: 9, ...query })
+    expect(listCandidateRooms('anna', { at: at(4) })).toEqual(['ended', 'held'])
+    expect(listCandidateRooms('anna', { at: at(2) })).toEqual(['ended'])
+    expect(listCandidateRooms('anna', { at: at(5) })).toEqual(['held'])
+    expect(listCandidateRooms('anna', { knownAt: at(29) })).toEqual(['ended', 'named'])
     // With an earlier `knownAt`, the bounds of an ownership may differ, so every room that names the account is a candidate.
-    expect(rooms('anna', { at: at(5), knownAt: at(29) })).toEqual(['ended', 'named'])
-    expect(rooms('anna', { at: at(0) })).toEqual(['ended', 'named'])
-    expect(rooms('anna', { knownAt: at(30) }, 'held')).toEqual(['held', 'named'])
-    expect(rooms('zoe', { at: at(6) })).toEqual([])
-    expect(rooms('zoe', { knownAt: at(6) })).toEqual(['ended'])
+    expect(listCandidateRooms('anna', { at: at(5), knownAt: at(29) })).toEqual(['ended', 'named'])
+    expect(listCandidateRooms('anna', { at: at(0) })).toEqual(['ended', 'named'])
+    expect(listCandidateRooms('anna', { knownAt: at(30) }, 'held')).toEqual(['held', 'named'])
+    expect(listCandidateRooms('zoe', { at: at(6) })).toEqual([])
+    expect(listCandidateRooms('zoe', { knownAt: at(6) })).toEqual(['ended'])
     expect(roomIndex.roomsPossiblyOwnedBy('anna', { knownAt: at(30), from: '', limit: 1 })).toEqual(['ended'])
   })
 })

@@ -10,7 +10,7 @@ import { roomIndexSchema } from '../src/schema.js'
 import { searchAccountsSql, searchRoomsSql } from '../src/search.js'
 
 const db = createReadModelFile(':memory:', roomIndexSchema)
-const planOf = ({ sql, values }: ReturnType<typeof buildPageSql>): string =>
+const explainQuery = ({ sql, values }: ReturnType<typeof buildPageSql>): string =>
   db
     .prepare(`EXPLAIN QUERY PLAN ${sql}`)
     .all(...values, 51)
@@ -18,20 +18,20 @@ const planOf = ({ sql, values }: ReturnType<typeof buildPageSql>): string =>
     .join()
 
 const sorts: RoomSort[] = ['updatedAt', '-updatedAt', 'createdAt', '-createdAt', 'roomId', '-roomId']
-const keyOf = (sort: RoomSort): string[] => (sort.endsWith('roomId') ? ['r1'] : ['2026-03-26T17:29:16.000Z', 'r1'])
-const planOfRooms = (filter: RoomFilter, sort: RoomSort, after?: string[]): string =>
-  planOf(buildPageSql(buildRoomsQuery({ ...filter, sort }), after))
+const getCursorKey = (sort: RoomSort): string[] => (sort.endsWith('roomId') ? ['r1'] : ['2026-03-26T17:29:16.000Z', 'r1'])
+const explainRoomsQuery = (filter: RoomFilter, sort: RoomSort, after?: string[]): string =>
+  explainQuery(buildPageSql(buildRoomsQuery({ ...filter, sort }), after))
 /** Returns the index that the plan uses on the `rooms` table, once for each status. */
-const indexesUsed = (...page: Parameters<typeof planOfRooms>): string[] =>
-  planOfRooms(...page).match(/(?<=(SEARCH|SCAN) rooms USING )[^(]*\(.*?\)/g) ?? []
+const getIndexesUsed = (...page: Parameters<typeof explainRoomsQuery>): string[] =>
+  explainRoomsQuery(...page).match(/(?<=(SEARCH|SCAN) rooms USING )[^(]*\(.*?\)/g) ?? []
 
 describe('the SQLite query plan', () => {
   it('reads rooms without sorting for every combination of order, owner, and status', () => {
     for (const sort of sorts) {
       for (const owner of [{}, { owner: 'anna' }]) {
         for (const status of [{}, { status: 'active' as const }, { status: 'destroyed' as const }]) {
-          for (const after of [undefined, keyOf(sort)]) {
-            expect(planOfRooms({ ...owner, ...status }, sort, after)).not.toContain('TEMP B-TREE')
+          for (const after of [undefined, getCursorKey(sort)]) {
+            expect(explainRoomsQuery({ ...owner, ...status }, sort, after)).not.toContain('TEMP B-TREE')
           }
         }
       }
@@ -43,31 +43,31 @@ describe('the SQLite query plan', () => {
     for (const filter of filters) {
       for (const sort of sorts.filter((name) => !name.endsWith('roomId'))) {
         const scan = `COVERING INDEX rooms_by_${sort.endsWith('updatedAt') ? 'update' : 'creation'} (status=?)`
-        expect(indexesUsed(filter, sort)).toEqual([scan, scan])
-        expect(indexesUsed({ ...filter, status: 'active' }, sort)).toEqual([scan])
-        expect(planOfRooms({ ...filter, updatedSince: 'x' }, sort)).toContain('COVERING INDEX rooms_by_')
+        expect(getIndexesUsed(filter, sort)).toEqual([scan, scan])
+        expect(getIndexesUsed({ ...filter, status: 'active' }, sort)).toEqual([scan])
+        expect(explainRoomsQuery({ ...filter, updatedSince: 'x' }, sort)).toContain('COVERING INDEX rooms_by_')
       }
     }
   })
 
   it("reads only the owner's rooms when filtering by owner", () => {
     const filters: RoomFilter[] = [{}, { q: 'x' }, { category: 1 }, { updatedSince: 'x' }, { recordedSince: 'x' }]
-    const ofOwner = expect.stringContaining('(status=? AND owner=?')
+    const ownerSearch = expect.stringContaining('(status=? AND owner=?')
     for (const filter of filters) {
       for (const sort of sorts) {
-        for (const after of [undefined, keyOf(sort)]) {
-          expect(indexesUsed({ ...filter, owner: 'anna' }, sort, after)).toEqual([ofOwner, ofOwner])
+        for (const after of [undefined, getCursorKey(sort)]) {
+          expect(getIndexesUsed({ ...filter, owner: 'anna' }, sort, after)).toEqual([ownerSearch, ownerSearch])
         }
       }
     }
   })
 
   it('reads only the recently changed rooms when filtering by recordedSince', () => {
-    const byId = 'PRIMARY KEY (status=? AND room_id=?)'
+    const primaryKeySearch = 'PRIMARY KEY (status=? AND room_id=?)'
     for (const sort of sorts) {
-      expect(planOfRooms({ recordedSince: 'x' }, sort)).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
-      for (const after of [undefined, keyOf(sort)]) {
-        expect(indexesUsed({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
+      expect(explainRoomsQuery({ recordedSince: 'x' }, sort)).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
+      for (const after of [undefined, getCursorKey(sort)]) {
+        expect(getIndexesUsed({ recordedSince: 'x' }, sort, after)).toEqual([primaryKeySearch, primaryKeySearch])
       }
     }
   })
@@ -75,7 +75,7 @@ describe('the SQLite query plan', () => {
   it('reads operations without sorting for any single filter', () => {
     const filters: OperationFilter[] = [{}, { status: ['accepted'] }, { roomId: 'r1' }, { requestedBy: 'dashboard' }, { since: 'x' }]
     for (const filter of filters) {
-      const plan = planOf(
+      const plan = explainQuery(
         buildPageSql({
           table: 'operations',
           where: operationConditions(filter),
@@ -88,9 +88,9 @@ describe('the SQLite query plan', () => {
     }
   })
 
-  it('filters operations by several statuses without sorting, and uses the partial index for pending ones', () => {
-    const planOfStatus = (...status: OperationStatus[]): string =>
-      planOf(
+  it('filters operations by several statuses without sorting, and uses the partial index for pending operations', () => {
+    const explainStatusQuery = (...status: OperationStatus[]): string =>
+      explainQuery(
         buildPageSql({
           table: 'operations',
           where: operationConditions({ status }),
@@ -98,13 +98,15 @@ describe('the SQLite query plan', () => {
           descending: true,
         }),
       )
-    expect(planOfStatus('accepted', 'unresolved')).toBe('SCAN operations USING INDEX open_operations')
-    expect(planOfStatus('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
+    expect(explainStatusQuery('accepted', 'unresolved')).toBe('SCAN operations USING INDEX open_operations')
+    expect(explainStatusQuery('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
   })
 
   it('reads anomalies without sorting for any single filter other than roomId', () => {
     const filters: AnomalyFilter[] = [{}, { kinds: ['owner-gap'] }, { reviewed: false }, { reviewed: true }, { since: 'x' }]
-    const plans = filters.map((filter) => planOf(buildPageSql({ table: 'anomalies', where: anomalyConditions(filter), ...anomalyOrder })))
+    const plans = filters.map((filter) =>
+      explainQuery(buildPageSql({ table: 'anomalies', where: anomalyConditions(filter), ...anomalyOrder })),
+    )
     for (const plan of plans) {
       expect(plan).toMatch(/^(SCAN|SEARCH) anomalies USING COVERING INDEX \w+( \(\S+\))?$/)
     }
@@ -115,7 +117,7 @@ describe('the SQLite query plan', () => {
   it("reads one room's anomalies without sorting them", () => {
     const query = { table: 'anomalies', view: 'view', where: anomalyConditions({ roomId: 'r1' }), ...anomalyOrder }
 
-    expect(planOf(buildPageSql(query))).toBe('SEARCH anomalies USING INDEX anomalies_of_room (room_id=?)')
+    expect(explainQuery(buildPageSql(query))).toBe('SEARCH anomalies USING INDEX anomalies_of_room (room_id=?)')
   })
 
   it('searches for a substring in index order, without sorting', () => {

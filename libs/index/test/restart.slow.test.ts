@@ -9,10 +9,11 @@ import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTe
 import { created, record, roomEvent, updated } from './support/room-events.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
-const idsOf = (roomIndex: RoomIndex): string[] => itemsOf(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
+const listRoomIds = (roomIndex: RoomIndex): string[] =>
+  itemsOf(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
 
-const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsOf('anna', store, ids)
-const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
+const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsWithOwner('anna', store, ids)
+const recordRoomsWithOwner = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
   for (const id of ids) {
     await record(store, id, roomEvent(created(id, owner, { roomName: id.repeat(200) }), 0))
   }
@@ -33,35 +34,35 @@ describe('a reopened index', () => {
   it('restores a room with a long history from its snapshot, and also applies the later events', async () => {
     const store = await openTempStore()
     const options = { file: join(createTempDirectory(), 'directory.db'), compactionLimits: { min: 2, max: 8 } }
-    const first = await startTestIndex(store, options)
+    const firstIndex = await startTestIndex(store, options)
     const renames = Array.from({ length: 8 }, (_, n) => roomEvent(updated('r1', { roomName: `name ${n}` }), n + 1))
     await record(store, 'r1', roomEvent(created('r1', 'anna'), 0), ...renames)
-    await waitUntilCaughtUp(first)
+    await waitUntilCaughtUp(firstIndex)
     const infos = [{ notice: 'soon' }, { maxMemberCount: 7 }, { activityStatus: 3 }]
     await record(store, 'r1', ...infos.map((info, n) => roomEvent(updated('r1', info), 10 + n)))
-    await waitUntilCaughtUp(first)
-    expect(first.loadSnapshot('r1')?.revision).toBe(8)
-    await first.stop()
+    await waitUntilCaughtUp(firstIndex)
+    expect(firstIndex.loadSnapshot('r1')?.revision).toBe(8)
+    await firstIndex.stop()
 
-    const second = await startTestIndex(store, options)
+    const secondIndex = await startTestIndex(store, options)
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'last' }), 20))
-    await waitUntilCaughtUp(second)
-    expect(itemsOf(second.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
+    await waitUntilCaughtUp(secondIndex)
+    expect(itemsOf(secondIndex.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
   })
 
   it('serves queries before it is started, and resumes from its checkpoint', async () => {
     const { store, file } = await buildIndex()
     const startPositions: (bigint | undefined)[] = []
-    const watched: EventStore = { ...store, follow: (options) => (startPositions.push(options?.after), store.follow(options)) }
+    const observedStore: EventStore = { ...store, follow: (options) => (startPositions.push(options?.after), store.follow(options)) }
     const messages: string[] = []
-    const roomIndex = await openRoomIndex({ file, store: watched, logger: collectMessages(messages) })
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    const roomIndex = await openRoomIndex({ file, store: observedStore, logger: collectMessages(messages) })
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
 
     await recordRooms(store, 'r4')
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'new' }), 5))
     await roomIndex.start()
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3', 'r4'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3', 'r4'])
     expect(itemsOf(roomIndex.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
     expect(startPositions).toEqual([3n])
     expect(messages).toEqual([])
@@ -71,23 +72,23 @@ describe('a reopened index', () => {
   it('does not scan the log if the stream of the last indexed event was deleted', async () => {
     const { store, file } = await buildIndex()
     const readAll = vi.fn<EventStore['readAll']>(store.readAll)
-    const restricted: EventStore = {
+    const restrictedStore: EventStore = {
       ...store,
       readAll,
       readStream: (stream, options) => store.readStream(stream === 'room-r3' ? 'room-none' : stream, options),
       inspectStream: async () => ({ restriction: 'deleted', firstRevision: -1 }),
     }
 
-    const roomIndex = await openRoomIndex({ file, store: restricted, logger: collectMessages([]) })
+    const roomIndex = await openRoomIndex({ file, store: restrictedStore, logger: collectMessages([]) })
 
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
     expect(readAll).not.toHaveBeenCalled()
     await roomIndex.stop()
   })
 
-  const otherStore = async (ids: string[]): Promise<EventStore> => {
+  const createOtherStore = async (ids: string[]): Promise<EventStore> => {
     const store = await openTempStore()
-    await recordRoomsOf('berta', store, ids)
+    await recordRoomsWithOwner('berta', store, ids)
     return store
   }
   it.each([
@@ -97,14 +98,14 @@ describe('a reopened index', () => {
     ['made up of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
   ])('is rebuilt if it was built from a different event log (%s)', async (_, ids) => {
     const { file } = await buildIndex()
-    const roomIndex = await startTestIndex(await otherStore(ids), { file })
+    const roomIndex = await startTestIndex(await createOtherStore(ids), { file })
     expect(roomIndex.messages.join()).toContain('another log')
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toEqual(ids.toSorted())
+    expect(listRoomIds(roomIndex)).toEqual(ids.toSorted())
     expect(itemsOf(roomIndex.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
   })
 
-  const damages: [string, (file: string) => void][] = [
+  const corruptions: [string, (file: string) => void][] = [
     ['is missing', (file) => rmSync(file)],
     ['is empty', (file) => truncateSync(file)],
     [
@@ -112,23 +113,23 @@ describe('a reopened index', () => {
       (file) => writeFileSync(file, 'no database at all, but a text that is long enough to be taken for one\n'.repeat(99)),
     ],
     ['is truncated', (file) => truncateSync(file, 4096 * 5)],
-    ['has its middle overwritten', (file) => writeFileSync(file, overwritten(readFileSync(file)))],
-    ['has a different format version', (file) => alter(file, 'PRAGMA user_version = 99')],
-    ['is an unrelated database', (file) => alter(file, 'DROP TABLE rooms; DROP TABLE checkpoint; PRAGMA user_version = 0')],
-    ['has the right version but lacks a table', (file) => alter(file, 'DROP TABLE checkpoint')],
+    ['has its middle overwritten', (file) => writeFileSync(file, overwriteMiddle(readFileSync(file)))],
+    ['has a different format version', (file) => executeSql(file, 'PRAGMA user_version = 99')],
+    ['is an unrelated database', (file) => executeSql(file, 'DROP TABLE rooms; DROP TABLE checkpoint; PRAGMA user_version = 0')],
+    ['has the right version but lacks a table', (file) => executeSql(file, 'DROP TABLE checkpoint')],
   ]
-  const overwritten = (bytes: Buffer): Buffer => bytes.fill(0xff, 4096, bytes.length - 4096)
-  const alter = (file: string, sql: string): void => {
+  const overwriteMiddle = (bytes: Buffer): Buffer => bytes.fill(0xff, 4096, bytes.length - 4096)
+  const executeSql = (file: string, sql: string): void => {
     const db = new DatabaseSync(file)
     db.exec(sql)
     db.close()
   }
-  it.each(damages)('is rebuilt when its file %s', async (_, damage) => {
+  it.each(corruptions)('is rebuilt when its file %s', async (_, corrupt) => {
     const { store, file } = await buildIndex()
-    damage(file)
+    corrupt(file)
     const roomIndex = await startTestIndex(store, { file })
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
   })
 
   it('fails to open a file that is already in use, without affecting the running index', async () => {
@@ -138,22 +139,22 @@ describe('a reopened index', () => {
     await recordRooms(store, 'r4')
     await waitUntilCaughtUp(roomIndex)
     await roomIndex.stop()
-    const again = await openRoomIndex({ file, store })
-    expect(idsOf(again)).toEqual(['r1', 'r2', 'r3', 'r4'])
-    await again.stop()
+    const reopenedIndex = await openRoomIndex({ file, store })
+    expect(listRoomIds(reopenedIndex)).toEqual(['r1', 'r2', 'r3', 'r4'])
+    await reopenedIndex.stop()
   })
 
-  it('fails to open while the store is unavailable, and opens once it is back', async () => {
+  it('fails to open while the store is unavailable, and opens once the store is available again', async () => {
     const { store, file } = await buildIndex()
-    const failing: EventStore = {
+    const failingStore: EventStore = {
       ...store,
       readStream: () => {
         throw new Error('away')
       },
     }
-    await expect(openRoomIndex({ file, store: failing })).rejects.toThrow('away')
+    await expect(openRoomIndex({ file, store: failingStore })).rejects.toThrow('away')
     const roomIndex = await openRoomIndex({ file, store })
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
     await roomIndex.stop()
   })
 })
@@ -168,7 +169,7 @@ describe('rebuilding the index', () => {
     rmSync(`${file}-seal`)
     const roomIndex = await startTestIndex(store, { file })
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r3'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r3'])
 
     await Promise.all([roomIndex.rebuild(), roomIndex.rebuild()])
     await waitUntilCaughtUp(roomIndex)
@@ -179,17 +180,17 @@ describe('rebuilding the index', () => {
     ])
     await recordRooms(store, 'r4')
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toHaveLength(4)
+    expect(listRoomIds(roomIndex)).toHaveLength(4)
   })
 
   it('leaves a stopped index empty until it is started', async () => {
     const { store, file } = await buildIndex()
     const roomIndex = await openRoomIndex({ file, store })
     await roomIndex.rebuild()
-    expect([idsOf(roomIndex), roomIndex.status()]).toEqual([[], { position: -1n, caughtUp: false }])
+    expect([listRoomIds(roomIndex), roomIndex.status()]).toEqual([[], { position: -1n, caughtUp: false }])
     await roomIndex.start()
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
     await roomIndex.stop()
   })
 
@@ -204,10 +205,10 @@ describe('rebuilding the index', () => {
     const roomIndex = await startTestIndex(store, { file })
     await waitUntilCaughtUp(roomIndex)
     writeFileSync(file, readFileSync(file).fill(0xff, 4096))
-    expect(() => idsOf(roomIndex)).toThrow('malformed')
+    expect(() => listRoomIds(roomIndex)).toThrow('malformed')
 
     // Wait for the damaged 100 MB index to be rebuilt, which can take a long time on a busy machine.
-    await expect.poll(() => roomIndex.status().caughtUp && idsOf(roomIndex).length).toBe(400)
+    await expect.poll(() => roomIndex.status().caughtUp && listRoomIds(roomIndex).length).toBe(400)
     expect(roomIndex.messages.join()).toContain('damaged')
   })
 })

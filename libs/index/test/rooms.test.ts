@@ -17,9 +17,9 @@ import {
   updateRequested,
 } from './support/room-events.js'
 
-const allOf = (roomIndex: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
+const listAllRooms = (roomIndex: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
   itemsOf(roomIndex.listRooms({ limit: 500, ...filter }))
-const idsOf = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
+const getRoomIds = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
 
 const setUp = async (seed: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
   const store = await openTempStore()
@@ -31,8 +31,11 @@ const setUp = async (seed: (store: EventStore) => Promise<void>): Promise<RoomIn
 
 it('uses the latest recordedAt for a broadcast when two simultaneous events are stored out of order', async () => {
   const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(ownerChanged('r1', undefined, 'anna'), 0)))
-  const metadataSet = (name: string, recorded: number) =>
-    roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, { id: idOf(name), recordedAt: at(recorded) })
+  const metadataSet = (name: string, recordedSecond: number) =>
+    roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, {
+      id: idOf(name),
+      recordedAt: at(recordedSecond),
+    })
   // Simultaneous facts are ordered by ID.
   await record(roomIndex.store, 'r1', metadataSet('5', 5), metadataSet('6', 6))
   await waitUntilCaughtUp(roomIndex)
@@ -54,7 +57,7 @@ describe('the room list', () => {
         roomEvent(destroyed('r1'), 5, { id: idOf('end'), operationId: 'op-1' }),
       ),
     )
-    const [row] = allOf(roomIndex)
+    const [row] = listAllRooms(roomIndex)
     expect(row).toEqual({
       roomId: 'r1',
       life: 1,
@@ -99,7 +102,7 @@ describe('the room list', () => {
       await record(roomIndex.store, id, roomEvent(updated(id, { roomName: 'd' }), 11), roomEvent(updated(id, { roomName: 'e' }), 12))
     }
     await waitUntilCaughtUp(roomIndex)
-    expect(Object.fromEntries(allOf(roomIndex).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
+    expect(Object.fromEntries(listAllRooms(roomIndex).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
       plain: [],
       gap: ['gap'],
       late: ['late'],
@@ -110,12 +113,12 @@ describe('the room list', () => {
 
   it('does not list a room that has a pending command but no events from the vendor', async () => {
     const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
-    expect(allOf(roomIndex)).toEqual([])
+    expect(listAllRooms(roomIndex)).toEqual([])
     expect(roomIndex.findOperation('op')).toEqual({ roomId: 'r1' })
 
     await record(roomIndex.store, 'r1', roomEvent(created('r1', 'anna'), 1))
     await waitUntilCaughtUp(roomIndex)
-    expect(allOf(roomIndex)).toMatchObject([{ roomId: 'r1', pendingOperations: [{ operationId: 'op' }] }])
+    expect(listAllRooms(roomIndex)).toMatchObject([{ roomId: 'r1', pendingOperations: [{ operationId: 'op' }] }])
   })
 
   it('finds rooms whose IDs contain special characters', async () => {
@@ -125,20 +128,20 @@ describe('the room list', () => {
         await record(store, id, roomEvent(created(id, 'anna'), 0))
       }
     })
-    expect(idsOf(allOf(roomIndex, { sort: 'roomId' }))).toEqual(ids.toSorted())
+    expect(getRoomIds(listAllRooms(roomIndex, { sort: 'roomId' }))).toEqual(ids.toSorted())
     for (const id of ids) {
-      expect(idsOf(allOf(roomIndex, { q: id }))).toContain(id)
+      expect(getRoomIds(listAllRooms(roomIndex, { q: id }))).toContain(id)
     }
   })
 })
 
 describe('filtering and searching rooms', () => {
-  const rooms = (): Promise<RoomIndex & { store: EventStore }> =>
+  const setUpSampleRooms = (): Promise<RoomIndex & { store: EventStore }> =>
     setUp(async (store) => {
-      const first = { roomName: 'Évening 100%_real', category: [1, 12], activityStatus: 0, isPublicVisible: true }
-      await record(store, 'r1', roomEvent(created('r1', 'anna', first), 10))
-      const second = { roomName: 'Morning ΟΔΟΣ', category: [2], activityStatus: 7, isPublicVisible: false }
-      await record(store, 'r2', roomEvent(created('r2', 'berta', second), 20), roomEvent(destroyed('r2'), 40))
+      const firstInfo = { roomName: 'Évening 100%_real', category: [1, 12], activityStatus: 0, isPublicVisible: true }
+      await record(store, 'r1', roomEvent(created('r1', 'anna', firstInfo), 10))
+      const secondInfo = { roomName: 'Morning ΟΔΟΣ', category: [2], activityStatus: 7, isPublicVisible: false }
+      await record(store, 'r2', roomEvent(created('r2', 'berta', secondInfo), 20), roomEvent(destroyed('r2'), 40))
       await record(store, 'R3', roomEvent(observed('R3', 'anna'), 30))
     })
 
@@ -180,15 +183,15 @@ describe('filtering and searching rooms', () => {
   ]
 
   it('returns only the rooms that match a filter, in the requested order', async () => {
-    const roomIndex = await rooms()
+    const roomIndex = await setUpSampleRooms()
     for (const [filter, ids] of cases) {
-      expect([filter, idsOf(allOf(roomIndex, filter))]).toEqual([filter, ids])
+      expect([filter, getRoomIds(listAllRooms(roomIndex, filter))]).toEqual([filter, ids])
     }
   })
 
   it('searches IDs, names, and owners, and ranks exact matches first, followed by active rooms', async () => {
-    const roomIndex = await rooms()
-    const found = (text: string, limit = 8) => {
+    const roomIndex = await setUpSampleRooms()
+    const search = (text: string, limit = 8) => {
       const { rooms, accounts } = roomIndex.search(text, limit)
       return [rooms.map(({ roomId }) => roomId), accounts]
     }
@@ -196,54 +199,54 @@ describe('filtering and searching rooms', () => {
       { account: 'anna', activeRooms: 2 },
       { account: 'berta', activeRooms: 0 },
     ]
-    expect(found('Ann')).toEqual([['R3', 'r1'], [anna]])
-    expect(found('r')).toEqual([['R3', 'r1', 'r2'], [berta]])
-    expect(found('r2', 1)).toEqual([['r2'], []])
-    expect(found('a', 1)).toEqual([['R3'], [anna]])
-    expect(found('berta')).toEqual([['r2'], [berta]])
-    expect(found('nobody')).toEqual([[], []])
+    expect(search('Ann')).toEqual([['R3', 'r1'], [anna]])
+    expect(search('r')).toEqual([['R3', 'r1', 'r2'], [berta]])
+    expect(search('r2', 1)).toEqual([['r2'], []])
+    expect(search('a', 1)).toEqual([['R3'], [anna]])
+    expect(search('berta')).toEqual([['r2'], [berta]])
+    expect(search('nobody')).toEqual([[], []])
   })
 
   it('returns every room that changed after the recordedSince time, despite late callbacks and clock skew', async () => {
-    const recorded = (second: number) => ({ recordedAt: at(second) })
+    const recordedAtSecond = (second: number) => ({ recordedAt: at(second) })
     const seed = [
-      ['a', roomEvent(created('a', 'anna'), 1, recorded(100))],
-      ['late', roomEvent(created('late', 'anna'), 0, recorded(101))],
-      ['behind', roomEvent(created('behind', 'anna'), 2, recorded(99))],
-      ['same', roomEvent(created('same', 'anna'), 2, recorded(101))],
-      ['a', roomEvent(updateRequested('a', 'op', { roomName: 'b' }), 3, recorded(102))],
+      ['a', roomEvent(created('a', 'anna'), 1, recordedAtSecond(100))],
+      ['late', roomEvent(created('late', 'anna'), 0, recordedAtSecond(101))],
+      ['behind', roomEvent(created('behind', 'anna'), 2, recordedAtSecond(99))],
+      ['same', roomEvent(created('same', 'anna'), 2, recordedAtSecond(101))],
+      ['a', roomEvent(updateRequested('a', 'op', { roomName: 'b' }), 3, recordedAtSecond(102))],
     ] as const
     const roomIndex = await setUp(async () => undefined)
-    const seen: (readonly [since: string, rooms: string[]])[] = []
+    const polls: (readonly [since: string, rooms: string[]])[] = []
     for (const [roomId, event] of seed) {
       const since = roomIndex.recordedUntil() ?? at(0)
       await record(roomIndex.store, roomId, event)
       await waitUntilCaughtUp(roomIndex)
-      seen.push([since, idsOf(allOf(roomIndex, { recordedSince: since, sort: 'roomId' }))])
+      polls.push([since, getRoomIds(listAllRooms(roomIndex, { recordedSince: since, sort: 'roomId' }))])
     }
-    expect(seen).toEqual([
+    expect(polls).toEqual([
       [at(0), ['a']],
       [at(100), ['a', 'late']],
       [at(101), ['behind', 'late']],
       [at(101), ['behind', 'late', 'same']],
       [at(101), ['a', 'behind', 'late', 'same']],
     ])
-    const rebuilt = await startTestIndex(roomIndex.store)
-    await waitUntilCaughtUp(rebuilt)
-    for (const [since] of seen) {
-      expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(roomIndex, { recordedSince: since }))
+    const rebuiltIndex = await startTestIndex(roomIndex.store)
+    await waitUntilCaughtUp(rebuiltIndex)
+    for (const [since] of polls) {
+      expect(listAllRooms(rebuiltIndex, { recordedSince: since })).toEqual(listAllRooms(roomIndex, { recordedSince: since }))
     }
-    expect(idsOf(allOf(rebuilt, { recordedSince: at(102) }))).toEqual(['a'])
-    expect(idsOf(allOf(rebuilt, { recordedSince: at(103) }))).toEqual([])
+    expect(getRoomIds(listAllRooms(rebuiltIndex, { recordedSince: at(102) }))).toEqual(['a'])
+    expect(getRoomIds(listAllRooms(rebuiltIndex, { recordedSince: at(103) }))).toEqual([])
   })
 
   it('no longer finds a room by its old values after it is updated', async () => {
-    const roomIndex = await rooms()
+    const roomIndex = await setUpSampleRooms()
     await record(roomIndex.store, 'r1', roomEvent(updated('r1', { roomName: 'Night', category: [], isPublicVisible: false }), 50))
     await waitUntilCaughtUp(roomIndex)
-    expect(idsOf(allOf(roomIndex, { q: 'vening' }))).toEqual([])
-    expect(idsOf(allOf(roomIndex, { category: 12 }))).toEqual([])
-    expect(idsOf(allOf(roomIndex, { q: 'nIGHT', isPublicVisible: false }))).toEqual(['r1'])
+    expect(getRoomIds(listAllRooms(roomIndex, { q: 'vening' }))).toEqual([])
+    expect(getRoomIds(listAllRooms(roomIndex, { category: 12 }))).toEqual([])
+    expect(getRoomIds(listAllRooms(roomIndex, { q: 'nIGHT', isPublicVisible: false }))).toEqual(['r1'])
   })
 })
 
@@ -261,33 +264,33 @@ describe('paging through rooms', () => {
   it('returns each room once for every order and page size, even with equal timestamps', async () => {
     const roomIndex = await setUpManyRooms()
     for (const sort of sorts) {
-      const allIds = idsOf(allOf(roomIndex, { sort }))
+      const allIds = getRoomIds(listAllRooms(roomIndex, { sort }))
       expect(new Set(allIds).size).toBe(25)
       for (const limit of [1, 4, 5, 25]) {
-        expect(idsOf(readAllPages((cursor) => roomIndex.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(allIds)
+        expect(getRoomIds(readAllPages((cursor) => roomIndex.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(allIds)
       }
     }
   })
 
   it('does not skip or repeat unchanged rooms when other rooms change between pages', async () => {
     const roomIndex = await setUpManyRooms()
-    const allIds = idsOf(allOf(roomIndex, { sort: 'updatedAt' }))
-    const first = roomIndex.listRooms({ sort: 'updatedAt', limit: 10 })
+    const allIds = getRoomIds(listAllRooms(roomIndex, { sort: 'updatedAt' }))
+    const firstPage = roomIndex.listRooms({ sort: 'updatedAt', limit: 10 })
     await record(roomIndex.store, 'r-new', roomEvent(created('r-new', 'anna'), 0))
     await record(roomIndex.store, allIds[0]!, roomEvent(destroyed(allIds[0]!), 90))
     await record(roomIndex.store, allIds[9]!, roomEvent(destroyed(allIds[9]!), 90))
     await waitUntilCaughtUp(roomIndex)
 
-    const cursor = 'nextCursor' in first ? first.nextCursor! : ''
-    const rest = idsOf(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
-    expect(rest.filter((id) => id !== 'r-new')).toEqual([...allIds.slice(10), ...[allIds[0]!, allIds[9]!].toSorted()])
+    const cursor = 'nextCursor' in firstPage ? firstPage.nextCursor! : ''
+    const remainingIds = getRoomIds(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
+    expect(remainingIds.filter((id) => id !== 'r-new')).toEqual([...allIds.slice(10), ...[allIds[0]!, allIds[9]!].toSorted()])
   })
 
   it('rejects malformed cursors and cursors from another list or sort order', async () => {
     const roomIndex = await setUpManyRooms()
     const page = roomIndex.listRooms({ sort: 'updatedAt', limit: 3 })
     const cursor = 'nextCursor' in page ? page.nextCursor! : ''
-    const garbage = [
+    const malformedCursors = [
       '',
       'garbage',
       `${cursor}!`,
@@ -296,8 +299,8 @@ describe('paging through rooms', () => {
       Buffer.from('[]').toString('base64url'),
       Buffer.from('null').toString('base64url'),
     ]
-    for (const text of garbage) {
-      expect(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor: text })).toEqual(badCursor)
+    for (const malformedCursor of malformedCursors) {
+      expect(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor: malformedCursor })).toEqual(badCursor)
     }
     for (const sort of sorts.slice(1)) {
       expect(roomIndex.listRooms({ sort, limit: 3, cursor })).toEqual(badCursor)

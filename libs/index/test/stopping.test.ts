@@ -5,37 +5,37 @@ import { describe, expect, it, vi } from 'vitest'
 import { openRoomIndex } from '../src/index.js'
 import { createTempDirectory, startTestIndex, openTempStore } from './support/open.js'
 
-const anHour = 3_600_000
+const oneHourMs = 3_600_000
 
 describe('stopping the index', () => {
   it('immediately resolves pending waitFor calls to false', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store)
-    const waiting = roomIndex.waitFor((await store.head()) + 9n, anHour)
+    const pendingWait = roomIndex.waitFor((await store.head()) + 9n, oneHourMs)
     await roomIndex.stop()
-    expect(await waiting).toBe(false)
+    expect(await pendingWait).toBe(false)
   })
 
   it('immediately resolves later waitFor calls to false', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store)
     await roomIndex.stop()
-    expect(await roomIndex.waitFor((await store.head()) + 9n, anHour)).toBe(false)
+    expect(await roomIndex.waitFor((await store.head()) + 9n, oneHourMs)).toBe(false)
   })
 
   it('resolves pending waitFor calls even if a read from the event store hangs', async () => {
     const store = await openTempStore()
     let release = (): void => {}
-    const hanging = new Promise<readonly never[]>((resolve) => (release = () => resolve([])))
+    const hangingRead = new Promise<readonly never[]>((resolve) => (release = () => resolve([])))
     const roomIndex = await startTestIndex({
       ...store,
       async *follow() {
-        yield* await hanging
+        yield* await hangingRead
       },
     })
-    const waiting = roomIndex.waitFor(9n, anHour)
+    const pendingWait = roomIndex.waitFor(9n, oneHourMs)
     const stopped = roomIndex.stop()
-    expect(await waiting).toBe(false)
+    expect(await pendingWait).toBe(false)
     release()
     await stopped
   })
@@ -53,9 +53,9 @@ describe('stopping the index', () => {
 
   it('leaves no database open when the tables cannot be created', async () => {
     const store = await openTempStore()
-    const opened: DatabaseSync[] = []
+    const databases: DatabaseSync[] = []
     const exec = vi.spyOn(DatabaseSync.prototype, 'exec').mockImplementation(function (this: DatabaseSync, sql: string) {
-      opened.push(this)
+      databases.push(this)
       if (sql.startsWith('BEGIN')) {
         throw new Error('the disk is full')
       }
@@ -65,7 +65,7 @@ describe('stopping the index', () => {
     } finally {
       exec.mockRestore()
     }
-    expect(opened.length).toBeGreaterThan(0)
-    expect(opened.filter(({ isOpen }) => isOpen)).toEqual([])
+    expect(databases.length).toBeGreaterThan(0)
+    expect(databases.filter(({ isOpen }) => isOpen)).toEqual([])
   })
 })

@@ -18,20 +18,23 @@ const withManualWakeUp = (store: EventLog): EventLog => {
   return { ...store, wakeFollowers: growth.notify, follow: ({ after, signal } = {}) => followLog({ read, growth, signal: signal! }, after) }
 }
 
-const inThisThread = (store: EventLog, onStatusChange?: () => void) =>
+const openInThisThread = (store: EventLog, onStatusChange?: () => void) =>
   openIndexWriter({ store, file: join(createTempDirectory(), 'index.db'), onStatusChange })
 
-const overMessagePort = async (store: EventLog) => {
+const openOverMessagePort = async (store: EventLog) => {
   const { port1, port2 } = new MessageChannel()
-  serveProjectors(port2, async (_log, changed) => ({ store, projectors: { index: await inThisThread(store, () => changed('index')) } }))
+  serveProjectors(port2, async (_log, notifyChanged) => ({
+    store,
+    projectors: { index: await openInThisThread(store, () => notifyChanged('index')) },
+  }))
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
   const { getProjector, stop } = await startProjectorThread(() => thread, silentLogger)
   return { ...getProjector('index'), stop }
 }
 
 it.each([
-  ['in this thread', inThisThread],
-  ['in another thread', overMessagePort],
+  ['in this thread', openInThisThread],
+  ['in another thread', openOverMessagePort],
 ])('reads new events as soon as waitFor is called if the projector runs %s', async (_, open) => {
   const store = await openTempStore()
   const projector = await open(withManualWakeUp(store))

@@ -25,8 +25,8 @@ describe('the aggregate cache', () => {
     const { store, read } = withReadLog(createMemoryStore())
     await appendOk(store, 'sum-1', numberedEvents(100))
     const handler = createSumStore(store)
-    const loaded = await Promise.all(Array.from({ length: 10 }, () => handler.load('sum-1')))
-    expect(loaded.every(({ revision }) => revision === 99)).toBe(true)
+    const results = await Promise.all(Array.from({ length: 10 }, () => handler.load('sum-1')))
+    expect(results.every(({ revision }) => revision === 99)).toBe(true)
     expect(read).toHaveLength(100)
   })
 
@@ -84,22 +84,25 @@ describe('the aggregate cache', () => {
 })
 
 describe('the aggregate cache when events are rewritten', () => {
-  /** A stream with one event whose number `rewrite` changes from 1 to 10. `during.hook` runs at the end of each read and append. */
+  /**
+   * Creates a stream with one event. Calling `rewrite` changes that event's number from 1 to 10. `during.hook` runs at the end of each read
+   * and append.
+   */
   const setUp = async () => {
-    const memory = createMemoryStore()
-    await appendOk(memory, 'sum-a', [numberedEvent(1)], 'noStream')
+    const memoryStore = createMemoryStore()
+    await appendOk(memoryStore, 'sum-a', [numberedEvent(1)], 'noStream')
     let rewriteVersion = 0
     const during = { hook: (): void => undefined }
     const store: EventStore = {
-      ...memory,
+      ...memoryStore,
       rewriteVersion: () => rewriteVersion,
       readStream: async function* (stream, options) {
-        for await (const recorded of memory.readStream(stream, options)) {
-          yield rewriteVersion > 0 && recorded.revision === 0 ? { ...recorded, data: { n: 10 } } : recorded
+        for await (const event of memoryStore.readStream(stream, options)) {
+          yield rewriteVersion > 0 && event.revision === 0 ? { ...event, data: { n: 10 } } : event
         }
         during.hook()
       },
-      append: (...args) => memory.append(...args).finally(during.hook),
+      append: (...args) => memoryStore.append(...args).finally(during.hook),
     }
     const handler = createSumStore(store)
     const rewrite = (): void => {

@@ -6,19 +6,23 @@ import { createMemoryStore } from './memory-store.js'
 import { appendOk, numberedEvent } from './store-fixture.js'
 
 describe('a compacted state', () => {
-  interface Known extends Sum {
+  interface CompactedSum extends Sum {
     /** The number of IDs that compaction has removed. */
     readonly dropped: number
   }
   class PastNeeded extends Error {}
-  const start: Known = { total: 0, ids: [], dropped: 0 }
+  const initialSum: CompactedSum = { total: 0, ids: [], dropped: 0 }
   const compaction = {
-    compact: ({ ids, dropped, total }: Known): Known => ({ total, ids: ids.slice(-2), dropped: dropped + Math.max(0, ids.length - 2) }),
-    isCompacted: ({ dropped }: Known) => dropped > 0,
+    compact: ({ ids, dropped, total }: CompactedSum): CompactedSum => ({
+      total,
+      ids: ids.slice(-2),
+      dropped: dropped + Math.max(0, ids.length - 2),
+    }),
+    isCompacted: ({ dropped }: CompactedSum) => dropped > 0,
     needsFullState: (error: unknown) => error instanceof PastNeeded,
   }
   /** Adds 1 unless the ID is already in the stream. Checking that requires the full state. */
-  const addOnce = (id: string) => (state: Known) => {
+  const addOnce = (id: string) => (state: CompactedSum) => {
     if (state.ids.includes(id)) {
       return { events: [], result: 'known' }
     }
@@ -27,15 +31,15 @@ describe('a compacted state', () => {
     }
     return { events: [numberedEvent(1, { id })], result: 'new' }
   }
-  const open = (store: EventStore, more: object = {}) =>
-    new AggregateStore<Known>({
+  const createAggregateStore = (store: EventStore, overrides: object = {}) =>
+    new AggregateStore<CompactedSum>({
       store,
-      initialState: () => start,
+      initialState: () => initialSum,
       evolve: (state, events) => ({ ...evolve(state, events), dropped: state.dropped }),
-      compaction: { ...compaction, ...more },
+      compaction: { ...compaction, ...overrides },
     })
   const ids = Array.from({ length: 6 }, () => randomUUID())
-  const filled = async (): Promise<EventStore> => {
+  const createFilledStore = async (): Promise<EventStore> => {
     const store = createMemoryStore()
     for (const id of ids) {
       await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
@@ -44,7 +48,7 @@ describe('a compacted state', () => {
   }
 
   it('is replaced by the full state when a command needs history that compaction removed', async () => {
-    const handler = open(await filled())
+    const handler = createAggregateStore(await createFilledStore())
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 0 })
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 4 })
     expect(await handler.handle('s', addOnce(ids[0]!))).toMatchObject({ result: 'known', appended: [], state: { ids } })
@@ -52,29 +56,31 @@ describe('a compacted state', () => {
   })
 
   it('is used without reading the whole stream if beforeFullLoad finds the missing information', async () => {
-    const { store, read } = withReadLog(await filled())
-    const handler = open(store)
+    const { store, read } = withReadLog(await createFilledStore())
+    const handler = createAggregateStore(store)
     await handler.load('s')
     read.length = 0
     let isKnown = false
-    const decide = (state: Known) => (isKnown ? { events: [], result: 'learnt' } : addOnce(ids[0]!)(state))
+    const decide = (state: CompactedSum) => (isKnown ? { events: [], result: 'learnt' } : addOnce(ids[0]!)(state))
     expect(await handler.handle('s', decide, { beforeFullLoad: async () => (isKnown = true) })).toMatchObject({ result: 'learnt' })
     expect(read).toEqual([])
   })
 
   it('is loaded from a snapshot, or rebuilt from the stream if the snapshot is newer than the stream', async () => {
-    const { store, read } = withReadLog(await filled())
+    const { store, read } = withReadLog(await createFilledStore())
     const snapshotAt = (revision: number) => () => ({
       state: { total: revision + 1, ids: [], dropped: revision + 1 },
       revision,
       position: 0n,
     })
-    expect(await open(store, { loadSnapshot: snapshotAt(3) }).loadFull('s')).toMatchObject({ state: { total: 6, dropped: 0 } })
+    expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(3) }).loadFull('s')).toMatchObject({
+      state: { total: 6, dropped: 0 },
+    })
     read.length = 0
-    expect(await open(store, { loadSnapshot: snapshotAt(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
+    expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
     expect(read).toEqual([4, 5])
-    const add = ({ total }: Known) => ({ events: [numberedEvent(1)], result: total })
-    expect(await open(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
+    const add = ({ total }: CompactedSum) => ({ events: [numberedEvent(1)], result: total })
+    expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })
 
   it('is not returned by loadFull, even after the cache is invalidated and reloaded from a snapshot', async () => {
@@ -82,19 +88,19 @@ describe('a compacted state', () => {
     for (const id of ids.slice(0, 2)) {
       await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
     }
-    let file = 'first'
-    const handler = new AggregateStore<Known>({
+    let cacheEpoch = 'first'
+    const handler = new AggregateStore<CompactedSum>({
       store,
-      initialState: () => start,
+      initialState: () => initialSum,
       evolve: (state, events) => ({ ...evolve(state, events), dropped: state.dropped }),
-      cacheEpoch: () => file,
+      cacheEpoch: () => cacheEpoch,
       compaction: {
         ...compaction,
-        loadSnapshot: () => (file === 'first' ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
+        loadSnapshot: () => (cacheEpoch === 'first' ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
       },
     })
     await handler.load('s')
-    file = 'second'
+    cacheEpoch = 'second'
     expect((await handler.loadFull('s')).state).toEqual({ total: 2, ids: ids.slice(0, 2), dropped: 0 })
   })
 })

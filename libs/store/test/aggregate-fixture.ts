@@ -47,9 +47,9 @@ export const withReadLog = (store: EventStore) => {
     store: {
       ...store,
       readStream: async function* (...args: Parameters<EventStore['readStream']>) {
-        for await (const item of store.readStream(...args)) {
-          read.push(item.revision)
-          yield item
+        for await (const event of store.readStream(...args)) {
+          read.push(event.revision)
+          yield event
         }
       },
     },

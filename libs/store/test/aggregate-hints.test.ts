@@ -10,37 +10,37 @@ import { casesOf } from '../../../test/support/random-cases.js'
 describe('the isNew hint', () => {
   it('creates the stream without reading it', async () => {
     const { store, read } = withReadLog(createMemoryStore())
-    let readings = 0
+    let readCount = 0
     const handler = createSumStore({
       ...store,
       readStream: (...args) => {
-        readings += 1
+        readCount += 1
         return store.readStream(...args)
       },
     })
-    const handled = await handler.handle('sum-1', addOne(), { isNew: true })
-    expect(handled).toMatchObject({ result: 0, revision: 0, state: { total: 1 } })
-    expect([readings, read]).toEqual([0, []])
+    const outcome = await handler.handle('sum-1', addOne(), { isNew: true })
+    expect(outcome).toMatchObject({ result: 0, revision: 0, state: { total: 1 } })
+    expect([readCount, read]).toEqual([0, []])
   })
 
   it('falls back to the stored state if the stream already exists', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', numberedEvents(3))
-    const handled = await createSumStore(store).handle('sum-1', addOne(), { isNew: true })
-    expect(handled).toMatchObject({ result: 3, revision: 3, state: { total: 4 } })
+    const outcome = await createSumStore(store).handle('sum-1', addOne(), { isNew: true })
+    expect(outcome).toMatchObject({ result: 3, revision: 3, state: { total: 4 } })
   })
 
   it('appends nothing if the stream already starts with the same event', async () => {
     const store = createMemoryStore()
     const id = randomUUID()
-    const begin = ({ ids }: Sum) => ({
+    const addFirstEvent = ({ ids }: Sum) => ({
       events: ids.includes(id) ? [] : [numberedEvent(1, { id, metadata: { salt: randomUUID() } })],
       result: '',
     })
-    await createSumStore(store).handle('sum-1', begin, { isNew: true })
+    await createSumStore(store).handle('sum-1', addFirstEvent, { isNew: true })
     await appendOk(store, 'sum-1', [numberedEvent(10)])
-    const handled = await createSumStore(store).handle('sum-1', begin, { isNew: true })
-    expect(handled).toMatchObject({ appended: [], revision: 1, state: { total: 11 } })
+    const outcome = await createSumStore(store).handle('sum-1', addFirstEvent, { isNew: true })
+    expect(outcome).toMatchObject({ appended: [], revision: 1, state: { total: 11 } })
   })
 })
 
@@ -53,9 +53,9 @@ describe('a command that starts from a guessed state', () => {
       const pastStates: (VersionedState<Sum> | 'empty')[] = ['empty']
       for (const { event, guess } of commands) {
         const guessState = () => pastStates[guess % pastStates.length]
-        const uncached = new AggregateStore<Sum>({ store, initialState: () => ({ total: 0, ids: [] }), evolve, guessState })
-        await uncached.handle('sum', addOne(ids[event]), { mayGuess: true, verifyAuthor: false })
-        pastStates.push(await uncached.load('sum'))
+        const uncachedStore = new AggregateStore<Sum>({ store, initialState: () => ({ total: 0, ids: [] }), evolve, guessState })
+        await uncachedStore.handle('sum', addOne(ids[event]), { mayGuess: true, verifyAuthor: false })
+        pastStates.push(await uncachedStore.load('sum'))
       }
       const expectedIds = [...new Set(commands.map(({ event }) => ids[event]))]
       expect((await collect(store.readStream('sum'))).map(({ id }) => id)).toEqual(expectedIds)

@@ -8,20 +8,20 @@ describe('a command run by AggregateStore', () => {
   it('runs against the current state, and returns the appended IDs and the new state', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', [numberedEvent(4), numberedEvent(5)])
-    const handled = await createSumStore(store).handle('sum-1', ({ total }, revision) => ({
+    const outcome = await createSumStore(store).handle('sum-1', ({ total }, revision) => ({
       events: [numberedEvent(10), numberedEvent(20)],
       result: { total, revision },
     }))
-    expect(handled).toMatchObject({ result: { total: 9, revision: 1 }, state: { total: 39 }, revision: 3, position: 4n })
-    expect(handled.appended).toEqual((await collect(store.readStream('sum-1'))).slice(2).map(({ id }) => id))
+    expect(outcome).toMatchObject({ result: { total: 9, revision: 1 }, state: { total: 39 }, revision: 3, position: 4n })
+    expect(outcome.appended).toEqual((await collect(store.readStream('sum-1'))).slice(2).map(({ id }) => id))
   })
 
   it('creates a stream that does not exist', async () => {
-    const handled = await createSumStore(createMemoryStore()).handle('sum-1', (state, revision) => ({
+    const outcome = await createSumStore(createMemoryStore()).handle('sum-1', (state, revision) => ({
       events: [numberedEvent(1)],
       result: { state, revision },
     }))
-    expect(handled).toMatchObject({ result: { state: { total: 0 }, revision: -1 }, revision: 0, state: { total: 1 } })
+    expect(outcome).toMatchObject({ result: { state: { total: 0 }, revision: -1 }, revision: 0, state: { total: 1 } })
   })
 
   it('returns the current state when the command produces no events', async () => {
@@ -45,10 +45,12 @@ describe('a command run by AggregateStore', () => {
 
   it('is retried after a conflict with another writer', async () => {
     const store = createMemoryStore()
-    let others = 3
-    const handler = createSumStore(withInterference(store, async (stream) => others-- > 0 && appendOk(store, stream, [numberedEvent(100)])))
-    const handled = await handler.handle('sum-1', addOne())
-    expect(handled).toMatchObject({ result: 300, revision: 3, state: { total: 301 } })
+    let conflictsLeft = 3
+    const handler = createSumStore(
+      withInterference(store, async (stream) => conflictsLeft-- > 0 && appendOk(store, stream, [numberedEvent(100)])),
+    )
+    const outcome = await handler.handle('sum-1', addOne())
+    expect(outcome).toMatchObject({ result: 300, revision: 3, state: { total: 301 } })
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 1])
   })
 
@@ -58,39 +60,39 @@ describe('a command run by AggregateStore', () => {
       withInterference(store, (stream) => appendOk(store, stream, [numberedEvent(100)])),
       { maxAttempts: 5 },
     )
-    const giving = handler.handle('sum-1', addOne())
-    await expect(giving).rejects.toThrow(ConcurrencyExhaustedError)
-    await expect(giving).rejects.toThrow(StoreUnavailableError)
+    const command = handler.handle('sum-1', addOne())
+    await expect(command).rejects.toThrow(ConcurrencyExhaustedError)
+    await expect(command).rejects.toThrow(StoreUnavailableError)
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
   it('reports no appended events, and uses the stored event, if another process has already written the same event ID', async () => {
     const store = createMemoryStore()
     const handler = createSumStore(
-      withInterference(store, (stream, [mine]) =>
-        appendOk(store, stream, [numberedEvent(7, { id: mine!.id }), numberedEvent(8)], 'noStream'),
+      withInterference(store, (stream, [pendingEvent]) =>
+        appendOk(store, stream, [numberedEvent(7, { id: pendingEvent!.id }), numberedEvent(8)], 'noStream'),
       ),
     )
-    const handled = await handler.handle('sum-1', addOne())
-    expect(handled).toMatchObject({ appended: [], state: { total: 15 }, revision: 1 })
+    const outcome = await handler.handle('sum-1', addOne())
+    expect(outcome).toMatchObject({ appended: [], state: { total: 15 }, revision: 1 })
     expect(await handler.load('sum-1')).toMatchObject({ state: { total: 15 }, revision: 1 })
   })
 
-  it('runs one at a time with other commands on the same stream, without conflicts or lost writes', async () => {
+  it('is serialized with other commands on the same stream, without conflicts or lost writes', async () => {
     const store = createMemoryStore()
     const handler = createSumStore(store, { maxAttempts: 1 })
-    const handled = await Promise.all(Array.from({ length: 50 }, () => handler.handle('sum-1', addOne())))
-    expect(handled.map(({ result }) => result)).toEqual(Array.from({ length: 50 }, (_, n) => n))
+    const outcomes = await Promise.all(Array.from({ length: 50 }, () => handler.handle('sum-1', addOne())))
+    expect(outcomes.map(({ result }) => result)).toEqual(Array.from({ length: 50 }, (_, n) => n))
   })
 
   it('does not block later commands when its decide function throws', async () => {
     const handler = createSumStore(createMemoryStore())
-    const broken = handler.handle('sum-1', () => {
+    const failingCommand = handler.handle('sum-1', () => {
       throw new Error('a defect')
     })
-    const next = handler.handle('sum-1', addOne())
-    await expect(broken).rejects.toThrow('a defect')
-    expect(await next).toMatchObject({ state: { total: 1 } })
+    const nextCommand = handler.handle('sum-1', addOne())
+    await expect(failingCommand).rejects.toThrow('a defect')
+    expect(await nextCommand).toMatchObject({ state: { total: 1 } })
   })
 })
 
@@ -133,23 +135,23 @@ describe('an append whose outcome is unknown', () => {
     'stores the event exactly once after a retry (first attempt written: $written)',
     async ({ written }) => {
       const store = createMemoryStore()
-      let failing = true
+      let shouldFail = true
       const handler = createSumStore({
         ...store,
         append: async (...args) => {
-          if (!failing || written) {
+          if (!shouldFail || written) {
             const result = await store.append(...args)
-            if (!failing) {
+            if (!shouldFail) {
               return result
             }
           }
-          failing = false
+          shouldFail = false
           throw new StoreUnavailableError('the connection is gone')
         },
       })
-      const once = addOne('0b0f2a1e-0000-4000-8000-000000000001')
-      await expect(handler.handle('sum-1', once)).rejects.toThrow(StoreUnavailableError)
-      expect(await handler.handle('sum-1', once)).toMatchObject({ state: { total: 1 }, revision: 0 })
+      const decide = addOne('0b0f2a1e-0000-4000-8000-000000000001')
+      await expect(handler.handle('sum-1', decide)).rejects.toThrow(StoreUnavailableError)
+      expect(await handler.handle('sum-1', decide)).toMatchObject({ state: { total: 1 }, revision: 0 })
       expect(await collect(store.readStream('sum-1'))).toHaveLength(1)
     },
   )

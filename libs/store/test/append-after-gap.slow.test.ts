@@ -16,7 +16,7 @@ const describeGaps = (open: () => Promise<EventStore>): void => {
     const stream = `${createUniqueCategory()}-gap`
     const after = await store.head()
 
-    // The gap is longer than a batch of a subscription.
+    // The gap is longer than one subscription batch.
     const result = await store.appendAfterGap!(stream, [numberedEvent(0), numberedEvent(1)], -1, 1_200)
     await appendOk(store, stream, [numberedEvent(2)])
 
@@ -26,14 +26,14 @@ const describeGaps = (open: () => Promise<EventStore>): void => {
     expect(await getRevisions(store.readStream(stream, { direction: 'backwards' }))).toEqual(revisions.toReversed())
     expect(await getRevisions(store.readAll({ after, prefixes: [stream] }))).toEqual(revisions)
     expect(await getRevisions(store.readAll({ after, prefixes: [stream], limit: 700 }))).toEqual(revisions)
-    const followed: number[] = []
+    const followedRevisions: number[] = []
     for await (const { events, caughtUp } of store.follow({ after, prefixes: [stream] })) {
-      followed.push(...events.map(({ revision }) => revision))
+      followedRevisions.push(...events.map(({ revision }) => revision))
       if (caughtUp) {
         break
       }
     }
-    expect(followed).toEqual(revisions)
+    expect(followedRevisions).toEqual(revisions)
   })
 }
 

@@ -4,16 +4,16 @@ import { describe, expect, it } from 'vitest'
 import { createDeduplicatingAppender, StoreUnavailableError, type EventStore, type EventToAppend } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
-const event = (id: string = randomUUID()): EventToAppend => ({ id, type: 'Happened', data: {}, metadata: {} })
-const idsOf = async (store: EventStore) => (await Array.fromAsync(store.readStream('s'))).map(({ id }) => id)
+const createEvent = (id: string = randomUUID()): EventToAppend => ({ id, type: 'Happened', data: {}, metadata: {} })
+const readEventIds = async (store: EventStore) => (await Array.fromAsync(store.readStream('s'))).map(({ id }) => id)
 
-const appendTo = (store: EventStore) => {
+const createAppender = (store: EventStore) => {
   const append = createDeduplicatingAppender(store, { repeats: false })
-  return (one: EventToAppend) => append('s', [one])
+  return (event: EventToAppend) => append('s', [event])
 }
 
 /** Models EventStoreDB, which may write an event twice if it is appended again with `any`. */
-const forgetful = (store: EventStore): EventStore => ({
+const withoutDeduplication = (store: EventStore): EventStore => ({
   ...store,
   alwaysDeduplicates: false,
   append: (stream, events, expected) => {
@@ -26,68 +26,68 @@ const forgetful = (store: EventStore): EventStore => ({
 
 describe.each([
   ['always deduplicates', (store: EventStore) => store],
-  ['may not deduplicate', forgetful],
-])('appending new event IDs to a store that %s', (_, of) => {
+  ['may not deduplicate', withoutDeduplication],
+])('appending new event IDs to a store that %s', (_, wrapStore) => {
   it('stores each event once when several writers append concurrently', async () => {
-    const store = of(createMemoryStore())
-    const writers = [1, 2, 3].map(() => appendTo(store))
-    const events = Array.from({ length: 200 }, () => event())
-    await Promise.all(events.map((each, i) => writers[i % 3]!(each)))
-    expect((await idsOf(store)).toSorted()).toEqual(events.map(({ id }) => id).toSorted())
+    const store = wrapStore(createMemoryStore())
+    const writers = [1, 2, 3].map(() => createAppender(store))
+    const events = Array.from({ length: 200 }, () => createEvent())
+    await Promise.all(events.map((event, i) => writers[i % 3]!(event)))
+    expect((await readEventIds(store)).toSorted()).toEqual(events.map(({ id }) => id).toSorted())
   })
 
   it('rejects appends during an outage, and accepts them afterward', async () => {
-    const memory = createMemoryStore()
-    let away = false
-    const store = of({
-      ...memory,
+    const memoryStore = createMemoryStore()
+    let isUnavailable = false
+    const store = wrapStore({
+      ...memoryStore,
       append: async (...args) => {
-        if (away) {
+        if (isUnavailable) {
           throw new StoreUnavailableError('away')
         }
-        return memory.append(...args)
+        return memoryStore.append(...args)
       },
     })
-    const append = appendTo(store)
-    const [first, second, third] = [event(), event(), event()]
+    const append = createAppender(store)
+    const [first, second, third] = [createEvent(), createEvent(), createEvent()]
     await append(first)
-    away = true
-    const results = await Promise.allSettled([append(second), append(event())])
+    isUnavailable = true
+    const results = await Promise.allSettled([append(second), append(createEvent())])
     expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
-    away = false
+    isUnavailable = false
     await append(third)
-    expect(await idsOf(store)).toEqual([first.id, third.id])
+    expect(await readEventIds(store)).toEqual([first.id, third.id])
   })
 
   it('stores each event once, even if the responses to earlier appends were lost', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.boolean(), { minLength: 1, maxLength: 12 }), async (losesAnswer) => {
-        const memory = createMemoryStore()
-        let loses = false
-        const store = of({
-          ...memory,
+      fc.asyncProperty(fc.array(fc.boolean(), { minLength: 1, maxLength: 12 }), async (lostResponses) => {
+        const memoryStore = createMemoryStore()
+        let shouldLoseResponse = false
+        const store = wrapStore({
+          ...memoryStore,
           append: async (...args) => {
-            const result = await memory.append(...args)
-            if (loses) {
+            const result = await memoryStore.append(...args)
+            if (shouldLoseResponse) {
               throw new StoreUnavailableError('the answer was lost')
             }
             return result
           },
         })
-        const append = appendTo(store)
+        const append = createAppender(store)
         const ids: string[] = []
-        for (const lost of losesAnswer) {
-          loses = lost
-          const next = event()
-          ids.push(next.id)
+        for (const isLost of lostResponses) {
+          shouldLoseResponse = isLost
+          const event = createEvent()
+          ids.push(event.id)
           expect(
-            await append(next).then(
+            await append(event).then(
               () => true,
               () => false,
             ),
-          ).toBe(!lost)
+          ).toBe(!isLost)
         }
-        expect(await idsOf(memory)).toEqual(ids)
+        expect(await readEventIds(memoryStore)).toEqual(ids)
       }),
       { numRuns: 100 },
     )

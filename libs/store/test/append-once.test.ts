@@ -4,13 +4,13 @@ import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { createMemoryStore } from './memory-store.js'
 
-const event = (n: number): EventToAppend => ({
+const createEvent = (n: number): EventToAppend => ({
   id: `0f2c6f0e-6a51-4c0b-9a44-${String(n).padStart(12, '0')}`,
   type: 'CallbackKept',
   data: { n },
   metadata: {},
 })
-const idsIn = async (store: EventStore, stream: string): Promise<string[]> =>
+const readEventIds = async (store: EventStore, stream: string): Promise<string[]> =>
   (await Array.fromAsync(store.readStream(stream))).map(({ id }) => id)
 
 describe('appending events that may be duplicates', () => {
@@ -26,48 +26,48 @@ describe('appending events that may be duplicates', () => {
   })
 
   it('ignores a duplicate from another process after a server restart', async () => {
-    await createDeduplicatingAppender(store)('kept-a', [event(1)])
-    await store.append('plain', [event(1)], 'any')
-    await createDeduplicatingAppender(store)('kept-a', [event(2)])
+    await createDeduplicatingAppender(store)('kept-a', [createEvent(1)])
+    await store.append('plain', [createEvent(1)], 'any')
+    await createDeduplicatingAppender(store)('kept-a', [createEvent(2)])
     await double.stop()
     await double.start()
-    await createDeduplicatingAppender(store)('kept-a', [event(1)])
-    await store.append('plain', [event(1)], 'any')
-    expect(await idsIn(store, 'kept-a')).toEqual([event(1).id, event(2).id])
-    // Without createAppendOnce, the restarted server stores the duplicate.
-    expect(await idsIn(store, 'plain')).toHaveLength(2)
+    await createDeduplicatingAppender(store)('kept-a', [createEvent(1)])
+    await store.append('plain', [createEvent(1)], 'any')
+    expect(await readEventIds(store, 'kept-a')).toEqual([createEvent(1).id, createEvent(2).id])
+    // Without the deduplicating appender, the restarted server stores the duplicate.
+    expect(await readEventIds(store, 'plain')).toHaveLength(2)
   })
 
   it('stores each event once when two processes append the same events concurrently', async () => {
-    const both = [createDeduplicatingAppender(store), createDeduplicatingAppender(store)]
-    await Promise.all(Array.from({ length: 30 }, (_, n) => both.map((once) => once('kept-b', [event(n)]))).flat())
-    const ids = await idsIn(store, 'kept-b')
-    expect(ids.toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => event(n).id))
+    const appenders = [createDeduplicatingAppender(store), createDeduplicatingAppender(store)]
+    await Promise.all(Array.from({ length: 30 }, (_, n) => appenders.map((appendOnce) => appendOnce('kept-b', [createEvent(n)]))).flat())
+    const ids = await readEventIds(store, 'kept-b')
+    expect(ids.toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => createEvent(n).id))
   })
 
   it('drops duplicates from a large batch, and writes the rest in a small number of appends', async () => {
-    const appends: number[] = []
-    const counted = {
+    const appendSizes: number[] = []
+    const countingStore = {
       ...store,
-      append: (...args: Parameters<EventStore['append']>) => (appends.push(args[1].length), store.append(...args)),
+      append: (...args: Parameters<EventStore['append']>) => (appendSizes.push(args[1].length), store.append(...args)),
     }
-    const once = createDeduplicatingAppender(counted)
-    await once('kept-e', [event(0), event(3)])
-    const many = Array.from({ length: 300 }, (_, n) => event(n))
-    await once('kept-e', [...many, ...many.slice(0, 5)])
-    const ids = await idsIn(store, 'kept-e')
+    const appendOnce = createDeduplicatingAppender(countingStore)
+    await appendOnce('kept-e', [createEvent(0), createEvent(3)])
+    const events = Array.from({ length: 300 }, (_, n) => createEvent(n))
+    await appendOnce('kept-e', [...events, ...events.slice(0, 5)])
+    const ids = await readEventIds(store, 'kept-e')
     expect([ids.length, new Set(ids).size]).toEqual([300, 300])
-    expect(appends).toEqual([2, 198, 100])
+    expect(appendSizes).toEqual([2, 198, 100])
   })
 
   it('deduplicates events separately for each stream when the store has built-in deduplication', async () => {
-    const memory = createMemoryStore()
-    const once = createDeduplicatingAppender(memory)
+    const memoryStore = createMemoryStore()
+    const appendOnce = createDeduplicatingAppender(memoryStore)
     for (const n of [1, 2, 1]) {
-      await once('kept-c', [event(n)])
+      await appendOnce('kept-c', [createEvent(n)])
     }
-    await once('kept-d', [event(1)])
-    expect(await idsIn(memory, 'kept-c')).toEqual([event(1).id, event(2).id])
-    expect(await idsIn(memory, 'kept-d')).toEqual([event(1).id])
+    await appendOnce('kept-d', [createEvent(1)])
+    expect(await readEventIds(memoryStore, 'kept-c')).toEqual([createEvent(1).id, createEvent(2).id])
+    expect(await readEventIds(memoryStore, 'kept-d')).toEqual([createEvent(1).id])
   })
 })

@@ -9,8 +9,8 @@ it('finds the target revision by binary search, whatever the length of the strea
     if (length > 0) {
       await store.append('s', events, 'noStream')
     }
-    for (let place = 0; place <= length; place += 1) {
-      expect(await bisectStream(store, 's', ({ revision }) => revision < place)).toBe(place)
+    for (let target = 0; target <= length; target += 1) {
+      expect(await bisectStream(store, 's', ({ revision }) => revision < target)).toBe(target)
     }
   }
 })

@@ -51,15 +51,15 @@ export const describeAppendConformance = (store: () => EventStore): void => {
 
     it('keeps the events of one append together, with increasing revisions and positions', async () => {
       const category = createUniqueCategory()
-      const batches = Array.from({ length: 20 }, (_, batch) => numberedEvents(5).map((e) => ({ ...e, metadata: { batch } })))
+      const batches = Array.from({ length: 20 }, (_, batch) => numberedEvents(5).map((event) => ({ ...event, metadata: { batch } })))
       await Promise.all(batches.map((events) => appendOk(store(), `${category}-1`, events)))
-      const read = await collect(store().readStream(`${category}-1`))
-      expect(read.map(({ revision }) => revision)).toEqual(Array.from({ length: 100 }, (_, revision) => revision))
-      expect(read.every((e, index) => index === 0 || e.position > read[index - 1]!.position)).toBe(true)
+      const storedEvents = await collect(store().readStream(`${category}-1`))
+      expect(storedEvents.map(({ revision }) => revision)).toEqual(Array.from({ length: 100 }, (_, revision) => revision))
+      expect(storedEvents.every((event, index) => index === 0 || event.position > storedEvents[index - 1]!.position)).toBe(true)
       for (let start = 0; start < 100; start += 5) {
-        const together = read.slice(start, start + 5)
-        expect(getEventNumbers(together)).toEqual([0, 1, 2, 3, 4])
-        expect(new Set(together.map(({ metadata }) => metadata['batch'])).size).toBe(1)
+        const batchEvents = storedEvents.slice(start, start + 5)
+        expect(getEventNumbers(batchEvents)).toEqual([0, 1, 2, 3, 4])
+        expect(new Set(batchEvents.map(({ metadata }) => metadata['batch'])).size).toBe(1)
       }
     })
 
@@ -85,31 +85,31 @@ export const describeAppendConformance = (store: () => EventStore): void => {
 
     it('preserves unusual strings and JSON values exactly', async () => {
       const stream = `${createUniqueCategory()}-räume/😀 %2F'"\\`
-      const odd: Json = {
+      const unusualJson: Json = {
         text: 'ünï 😀 \u0000 \u2028 "quoted" \\ \ud800',
         'key with "quotes"': [1, -0.5, 1e300, Number.MAX_SAFE_INTEGER, true, null, [], {}],
         nested: { deeper: { deepest: ['', ' '] } },
         digits: '144115216631667826',
       }
-      const large = { body: 'é'.repeat(150_000) }
-      const sent = [
-        numberedEvent(0, { data: odd, metadata: { odd } }),
-        numberedEvent(0, { data: large, metadata: large }),
+      const largeJson = { body: 'é'.repeat(150_000) }
+      const sentEvents = [
+        numberedEvent(0, { data: unusualJson, metadata: { odd: unusualJson } }),
+        numberedEvent(0, { data: largeJson, metadata: largeJson }),
         numberedEvent(0, { type: 'Ümlaut 😀', data: {}, metadata: {} }),
       ]
-      await appendOk(store(), stream, sent)
-      const read = await collect(store().readStream(stream))
-      expect(read.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))).toEqual(sent)
-      expect(new Set(read.map((e) => e.stream))).toEqual(new Set([stream]))
+      await appendOk(store(), stream, sentEvents)
+      const storedEvents = await collect(store().readStream(stream))
+      expect(storedEvents.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))).toEqual(sentEvents)
+      expect(new Set(storedEvents.map((event) => event.stream))).toEqual(new Set([stream]))
     })
 
     it('throws a TypeError for input that could not be read back unchanged', async () => {
       const stream = `${createUniqueCategory()}-1`
-      const twice = numberedEvent()
+      const duplicate = numberedEvent()
       await expect(store().append('', [numberedEvent()], 'any')).rejects.toThrow(TypeError)
       await expect(store().append(`${stream}\ud800`, [numberedEvent()], 'any')).rejects.toThrow(TypeError)
       await expect(store().append(stream, [numberedEvent(0, { data: null as never })], 'any')).rejects.toThrow(TypeError)
-      await expect(store().append(stream, [twice, twice], 'any')).rejects.toThrow(TypeError)
+      await expect(store().append(stream, [duplicate, duplicate], 'any')).rejects.toThrow(TypeError)
       await expect(store().append(stream, [numberedEvent()], -1)).rejects.toThrow(TypeError)
       expect(await collect(store().readStream(stream))).toEqual([])
     })

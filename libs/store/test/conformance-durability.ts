@@ -16,14 +16,14 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
     it('can be called repeatedly without growing the log, and fails once the store is closed', async () => {
       const { store, reopen, close } = await makeStore()
       await store.assertWritable()
-      const again = reopen ? await reopen() : store
-      const before = await again.head()
-      for (let times = 0; times < 3; times += 1) {
-        await again.assertWritable()
+      const reopenedStore = reopen ? await reopen() : store
+      const before = await reopenedStore.head()
+      for (let attempt = 0; attempt < 3; attempt += 1) {
+        await reopenedStore.assertWritable()
       }
-      expect(await collect(again.readAll({ after: before }))).toEqual([])
-      await again.close()
-      await expect(again.assertWritable()).rejects.toThrow(StoreUnavailableError)
+      expect(await collect(reopenedStore.readAll({ after: before }))).toEqual([])
+      await reopenedStore.close()
+      await expect(reopenedStore.assertWritable()).rejects.toThrow(StoreUnavailableError)
       await close()
     })
   })
@@ -38,10 +38,14 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       const events = numberedEvents(3)
       const first = await appendOk(store, `${category}-1`, events, 'noStream')
       const before = await collect(store.readAll({ prefixes: [category] }))
-      const again = await reopen()
-      expect(await collect(again.readAll({ prefixes: [category] }))).toEqual(before)
-      expect(await again.append(`${category}-1`, events, 'noStream')).toMatchObject({ ok: true, revision: 2, position: first.position })
-      const next = await appendOk(again, `${category}-1`, [numberedEvent()], 2)
+      const reopenedStore = await reopen()
+      expect(await collect(reopenedStore.readAll({ prefixes: [category] }))).toEqual(before)
+      expect(await reopenedStore.append(`${category}-1`, events, 'noStream')).toMatchObject({
+        ok: true,
+        revision: 2,
+        position: first.position,
+      })
+      const next = await appendOk(reopenedStore, `${category}-1`, [numberedEvent()], 2)
       expect(next.position).toBeGreaterThan(first.position)
       await close()
     })
@@ -50,12 +54,12 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       const { store, close } = await makeStore()
       const subscription = flattenBatches(store.follow({ prefixes: [`${createUniqueCategory()}-`] }))[Symbol.asyncIterator]()
       await expectWithin('caught up', subscription.next())
-      const waiting = collect({ [Symbol.asyncIterator]: () => subscription })
-      const busy = store.follow()[Symbol.asyncIterator]()
-      await expectWithin('the first batch', busy.next())
+      const waitingSubscription = collect({ [Symbol.asyncIterator]: () => subscription })
+      const busySubscription = store.follow()[Symbol.asyncIterator]()
+      await expectWithin('the first batch', busySubscription.next())
       await store.close()
-      await expectWithin('the end of the waiting subscription', waiting)
-      expect(await expectWithin('the end of the busy subscription', busy.next())).toMatchObject({ done: true })
+      await expectWithin('the end of the waiting subscription', waitingSubscription)
+      expect(await expectWithin('the end of the busy subscription', busySubscription.next())).toMatchObject({ done: true })
       await expect(store.append(`${createUniqueCategory()}-1`, [numberedEvent()], 'any')).rejects.toThrow(StoreUnavailableError)
       await expect(collect(store.readStream(`${createUniqueCategory()}-1`))).rejects.toThrow(StoreUnavailableError)
       await close()

@@ -12,14 +12,14 @@ import {
   flattenBatches,
 } from './store-fixture.js'
 
-/** Follows the log until it has received `enough` events or, if `enough` is `caughtUp`, until it reaches the end of the log. */
-const follow = async (store: EventStore, options: FollowOptions, enough: number | 'caughtUp'): Promise<RecordedEvent[]> => {
+/** Follows the log until it has received `stopAt` events or, if `stopAt` is `caughtUp`, until it reaches the end of the log. */
+const follow = async (store: EventStore, options: FollowOptions, stopAt: number | 'caughtUp'): Promise<RecordedEvent[]> => {
   const events: RecordedEvent[] = []
   for await (const item of flattenBatches(store.follow(options))) {
     if (!isCaughtUp(item)) {
       events.push(item)
     }
-    if (enough === 'caughtUp' ? isCaughtUp(item) : events.length === enough) {
+    if (stopAt === 'caughtUp' ? isCaughtUp(item) : events.length === stopAt) {
       break
     }
   }
@@ -31,27 +31,30 @@ export const describeFollowConformance = (store: () => EventStore): void => {
     it('delivers every event once and in order to subscribers that join at any time during writes', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
-      const perWriter = 100
-      const total = 8 * perWriter
+      const eventsPerWriter = 100
+      const total = 8 * eventsPerWriter
       const write = async (writer: number) => {
-        for (let n = 0; n < perWriter; n += 1) {
+        for (let n = 0; n < eventsPerWriter; n += 1) {
           await appendOk(store(), `${category}-${writer % 5}`, [numberedEvent(n)])
         }
       }
-      const early = Array.from({ length: 3 }, () => follow(store(), { prefixes }, total))
+      const earlySubscribers = Array.from({ length: 3 }, () => follow(store(), { prefixes }, total))
       const firstHalf = Promise.all([0, 1, 2, 3].map(write))
-      const during = Array.from({ length: 3 }, () => follow(store(), { prefixes }, total))
+      const lateSubscribers = Array.from({ length: 3 }, () => follow(store(), { prefixes }, total))
       await firstHalf
-      const middle = (await collect(store().readAll({ prefixes })))[150]!
-      const fromMiddle = follow(store(), { prefixes, after: middle.position }, total - 151)
+      const middleEvent = (await collect(store().readAll({ prefixes })))[150]!
+      const middleSubscriber = follow(store(), { prefixes, after: middleEvent.position }, total - 151)
       await Promise.all([4, 5, 6, 7].map(write))
 
-      const inLog = await collect(store().readAll({ prefixes }))
-      expect(inLog).toHaveLength(total)
-      for (const seen of await expectWithin('all events at all subscribers', Promise.all([...early, ...during]))) {
-        expect(seen).toEqual(inLog)
+      const loggedEvents = await collect(store().readAll({ prefixes }))
+      expect(loggedEvents).toHaveLength(total)
+      for (const receivedEvents of await expectWithin(
+        'all events at all subscribers',
+        Promise.all([...earlySubscribers, ...lateSubscribers]),
+      )) {
+        expect(receivedEvents).toEqual(loggedEvents)
       }
-      expect(await expectWithin('the rest from the middle', fromMiddle)).toEqual(inLog.slice(151))
+      expect(await expectWithin('the rest from the middle', middleSubscriber)).toEqual(loggedEvents.slice(151))
     })
 
     it('reports caughtUp and the current position before switching to live events', async () => {
@@ -68,17 +71,17 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(isCaughtUp(items[2].value) && items[2].value.position >= position).toBe(true)
 
       await appendOk(store(), `${category}-1`, [numberedEvent(2)])
-      const rest: unknown[] = []
+      const liveItems: unknown[] = []
       for await (const item of { [Symbol.asyncIterator]: () => subscription }) {
-        if (isCaughtUp(item) && rest.length === 0) {
+        if (isCaughtUp(item) && liveItems.length === 0) {
           continue
         }
-        rest.push(isCaughtUp(item) ? 'caughtUp' : item.data['n'])
+        liveItems.push(isCaughtUp(item) ? 'caughtUp' : item.data['n'])
         if (isCaughtUp(item)) {
           break
         }
       }
-      expect(rest).toEqual([2, 'caughtUp'])
+      expect(liveItems).toEqual([2, 'caughtUp'])
     })
 
     it('catches up on thousands of events in order', async () => {
@@ -86,36 +89,36 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       for (let n = 0; n < 3; n += 1) {
         await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
       }
-      const seen = await expectWithin('catching up', follow(store(), { prefixes: [`${category}-`] }, 'caughtUp'))
-      expect(getEventNumbers(seen)).toEqual([0, 1, 2].flatMap(() => Array.from({ length: 1_000 }, (_, n) => n)))
+      const receivedEvents = await expectWithin('catching up', follow(store(), { prefixes: [`${category}-`] }, 'caughtUp'))
+      expect(getEventNumbers(receivedEvents)).toEqual([0, 1, 2].flatMap(() => Array.from({ length: 1_000 }, (_, n) => n)))
     })
 
     it('resumes after the last event that an earlier subscription received', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       await appendOk(store(), `${category}-1`, numberedEvents(20))
-      const seen: RecordedEvent[] = []
+      const receivedEvents: RecordedEvent[] = []
       for (let round = 0; round < 5; round += 1) {
-        const last = seen.at(-1)
-        seen.push(...(await expectWithin('four more', follow(store(), { prefixes, ...(last && { after: last.position }) }, 4))))
+        const last = receivedEvents.at(-1)
+        receivedEvents.push(...(await expectWithin('four more', follow(store(), { prefixes, ...(last && { after: last.position }) }, 4))))
       }
-      expect(getEventNumbers(seen)).toEqual(Array.from({ length: 20 }, (_, n) => n))
+      expect(getEventNumbers(receivedEvents)).toEqual(Array.from({ length: 20 }, (_, n) => n))
     })
 
     it('filters live events by several prefixes', async () => {
       const category = createUniqueCategory()
-      const seeing = follow(store(), { prefixes: [`${category}a-`, `${category}c-`] }, 4)
+      const subscriber = follow(store(), { prefixes: [`${category}a-`, `${category}c-`] }, 4)
       for (const [n, letter] of ['a', 'b', 'c', 'b', 'a', 'd', 'c'].entries()) {
         await appendOk(store(), `${category}${letter}-1`, [numberedEvent(n)])
       }
-      expect(getEventNumbers(await expectWithin('four events', seeing))).toEqual([0, 2, 4, 6])
+      expect(getEventNumbers(await expectWithin('four events', subscriber))).toEqual([0, 2, 4, 6])
     })
 
     it('ends immediately and without an error when it is aborted while waiting', async () => {
-      const stop = new AbortController()
-      const waiting = follow(store(), { signal: stop.signal, prefixes: [`${createUniqueCategory()}-`] }, 1)
-      setTimeout(() => stop.abort(), 50)
-      expect(await expectWithin('the end of a waiting subscription', waiting, 5_000)).toEqual([])
+      const controller = new AbortController()
+      const subscriber = follow(store(), { signal: controller.signal, prefixes: [`${createUniqueCategory()}-`] }, 1)
+      setTimeout(() => controller.abort(), 50)
+      expect(await expectWithin('the end of a waiting subscription', subscriber, 5_000)).toEqual([])
     })
 
     it('ends immediately when it is aborted, even if more events are available', async () => {
@@ -123,13 +126,13 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       for (let n = 0; n < 3; n += 1) {
         await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
       }
-      const stop = new AbortController()
-      let batches = 0
-      for await (const _ of store().follow({ prefixes: [`${category}-`], signal: stop.signal })) {
-        batches += 1
-        stop.abort()
+      const controller = new AbortController()
+      let batchCount = 0
+      for await (const _ of store().follow({ prefixes: [`${category}-`], signal: controller.signal })) {
+        batchCount += 1
+        controller.abort()
       }
-      expect(batches).toBe(1)
+      expect(batchCount).toBe(1)
     })
 
     it('yields nothing if its signal is already aborted', async () => {
@@ -139,23 +142,23 @@ export const describeFollowConformance = (store: () => EventStore): void => {
     it('does not block writers when its consumer is slow', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
-      const slow = flattenBatches(store().follow({ prefixes }))[Symbol.asyncIterator]()
+      const slowSubscription = flattenBatches(store().follow({ prefixes }))[Symbol.asyncIterator]()
       await appendOk(store(), `${category}-1`, [numberedEvent(0)])
-      await slow.next()
+      await slowSubscription.next()
       await expectWithin('an append while a reader is paused', appendOk(store(), `${category}-1`, numberedEvents(1_000)))
-      const rest: RecordedEvent[] = []
-      while (rest.length < 1_000) {
-        const { value, done } = await expectWithin('the next event', slow.next())
+      const remainingEvents: RecordedEvent[] = []
+      while (remainingEvents.length < 1_000) {
+        const { value, done } = await expectWithin('the next event', slowSubscription.next())
         if (done) {
           break
         }
         if (!isCaughtUp(value)) {
-          rest.push(value)
+          remainingEvents.push(value)
         }
       }
-      await slow.return(undefined)
-      expect(new Set(rest.map(({ revision }) => revision)).size).toBe(rest.length)
-      expect(rest.at(-1)?.revision).toBe(1_000)
+      await slowSubscription.return(undefined)
+      expect(new Set(remainingEvents.map(({ revision }) => revision)).size).toBe(remainingEvents.length)
+      expect(remainingEvents.at(-1)?.revision).toBe(1_000)
     })
   })
 }

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { EventStore } from '../src/index.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, createUniqueCategory } from './store-fixture.js'
 
-const upTo = (count: number) => Array.from({ length: count }, (_, n) => n)
+const range = (count: number) => Array.from({ length: count }, (_, n) => n)
 
 export const describeReadConformance = (store: () => EventStore): void => {
   describe('reading a stream', () => {
@@ -23,8 +23,8 @@ export const describeReadConformance = (store: () => EventStore): void => {
 
     it('reads 10,000 events forward and backward', async () => {
       const forwards = await collect(store().readStream(stream))
-      expect(getEventNumbers(forwards)).toEqual(upTo(count))
-      expect(forwards.map(({ revision }) => revision)).toEqual(upTo(count))
+      expect(getEventNumbers(forwards)).toEqual(range(count))
+      expect(forwards.map(({ revision }) => revision)).toEqual(range(count))
       expect(await collect(store().readStream(stream, { direction: 'backwards' }))).toEqual(forwards.toReversed())
     })
 
@@ -40,8 +40,8 @@ export const describeReadConformance = (store: () => EventStore): void => {
       { options: { direction: 'backwards', from: 0 }, gives: [0] },
       { options: { direction: 'backwards', from: 20_000, limit: 1 }, gives: [9_999] },
       { options: { direction: 'backwards', from: 5_000, limit: 2 }, gives: [5_000, 4_999] },
-    ] as const)('applies the options $options', async ({ options, gives }) => {
-      expect(getEventNumbers(await collect(store().readStream(stream, options)))).toEqual(gives)
+    ] as const)('returns the requested range of events for the options $options', async ({ options, gives: expected }) => {
+      expect(getEventNumbers(await collect(store().readStream(stream, options)))).toEqual(expected)
     })
 
     it('returns the last revision from revisionOf, if the store supports it', async () => {
@@ -49,26 +49,26 @@ export const describeReadConformance = (store: () => EventStore): void => {
       if (!revisionOf) {
         return
       }
-      const growing = `${createUniqueCategory()}-1`
-      expect([revisionOf(stream), revisionOf(growing)]).toEqual([count - 1, -1])
-      await appendOk(store(), growing, numberedEvents(3))
-      expect(revisionOf(growing)).toBe(2)
+      const growingStream = `${createUniqueCategory()}-1`
+      expect([revisionOf(stream), revisionOf(growingStream)]).toEqual([count - 1, -1])
+      await appendOk(store(), growingStream, numberedEvents(3))
+      expect(revisionOf(growingStream)).toBe(2)
     })
 
     it('reads across pages when the limit exceeds the page size', async () => {
-      expect(getEventNumbers(await collect(store().readStream(stream, { from: 10, limit: 1_501 })))).toEqual(upTo(1_511).slice(10))
+      expect(getEventNumbers(await collect(store().readStream(stream, { from: 10, limit: 1_501 })))).toEqual(range(1_511).slice(10))
     })
 
     it('can be abandoned partway many times without affecting the store', async () => {
       for (let round = 0; round < 20; round += 1) {
-        const seen: unknown[] = []
+        const numbers: unknown[] = []
         for await (const { data } of store().readStream(stream)) {
-          seen.push(data['n'])
-          if (seen.length === 3) {
+          numbers.push(data['n'])
+          if (numbers.length === 3) {
             break
           }
         }
-        expect(seen).toEqual([0, 1, 2])
+        expect(numbers).toEqual([0, 1, 2])
       }
       await appendOk(store(), `${createUniqueCategory()}-1`, [numberedEvent()])
     })
@@ -81,29 +81,29 @@ export const describeReadConformance = (store: () => EventStore): void => {
       for (let n = 0; n < 30; n += 1) {
         await appendOk(store(), `${category}-${n % 3}`, [numberedEvent(n)])
       }
-      const ours = (await collect(store().readAll({ after: start }))).filter(({ stream }) => stream.startsWith(category))
-      expect(getEventNumbers(ours)).toEqual(upTo(30))
-      expect(ours.every(({ position }, index) => index === 0 || position > ours[index - 1]!.position)).toBe(true)
-      expect(ours.map(({ revision }) => revision)).toEqual(upTo(30).map((n) => Math.floor(n / 3)))
+      const categoryEvents = (await collect(store().readAll({ after: start }))).filter(({ stream }) => stream.startsWith(category))
+      expect(getEventNumbers(categoryEvents)).toEqual(range(30))
+      expect(categoryEvents.every(({ position }, index) => index === 0 || position > categoryEvents[index - 1]!.position)).toBe(true)
+      expect(categoryEvents.map(({ revision }) => revision)).toEqual(range(30).map((n) => Math.floor(n / 3)))
     })
 
     it('matches prefixes literally, even if they contain special characters', async () => {
       const category = createUniqueCategory()
-      for (const rest of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1']) {
-        await appendOk(store(), `${category}${rest}`, [numberedEvent()])
+      for (const suffix of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1']) {
+        await appendOk(store(), `${category}${suffix}`, [numberedEvent()])
       }
-      const read = async (...prefixes: string[]) =>
+      const readStreamNames = async (...prefixes: string[]) =>
         (await collect(store().readAll({ prefixes: prefixes.map((prefix) => category + prefix) }))).map(({ stream }) =>
           stream.slice(category.length),
         )
-      expect(await read('a-')).toEqual(['a-1'])
-      expect(await read('a_')).toEqual(['a_1'])
-      expect(await read('a%')).toEqual(['a%1'])
-      expect(await read('a')).toEqual(['a-1', 'a_1', 'a%1', 'aB-1'])
-      expect(await read('b*', 'é')).toEqual(['b*-1', 'é-1'])
-      expect(await read('b', 'b?', 'A')).toEqual(['A-1', 'b*-1', 'b?-1'])
-      expect(await read('\u{10FFFF}')).toEqual(['\u{10FFFF}-1'])
-      expect(await read('c')).toEqual([])
+      expect(await readStreamNames('a-')).toEqual(['a-1'])
+      expect(await readStreamNames('a_')).toEqual(['a_1'])
+      expect(await readStreamNames('a%')).toEqual(['a%1'])
+      expect(await readStreamNames('a')).toEqual(['a-1', 'a_1', 'a%1', 'aB-1'])
+      expect(await readStreamNames('b*', 'é')).toEqual(['b*-1', 'é-1'])
+      expect(await readStreamNames('b', 'b?', 'A')).toEqual(['A-1', 'b*-1', 'b?-1'])
+      expect(await readStreamNames('\u{10FFFF}')).toEqual(['\u{10FFFF}-1'])
+      expect(await readStreamNames('c')).toEqual([])
       expect(await collect(store().readAll({ prefixes: [] }))).toEqual([])
     })
 
@@ -114,29 +114,29 @@ export const describeReadConformance = (store: () => EventStore): void => {
         await appendOk(store(), `${category}noise-1`, numberedEvents(700))
       }
       const prefixes = [`${category}-`]
-      const all = await collect(store().readAll({ prefixes }))
-      expect(getEventNumbers(all)).toEqual([0, 1, 2, 3])
-      for (const [index, { position }] of all.entries()) {
-        expect(await collect(store().readAll({ prefixes, after: position }))).toEqual(all.slice(index + 1))
-        expect(await collect(store().readAll({ prefixes, after: position, limit: 1 }))).toEqual(all.slice(index + 1, index + 2))
+      const events = await collect(store().readAll({ prefixes }))
+      expect(getEventNumbers(events)).toEqual([0, 1, 2, 3])
+      for (const [index, { position }] of events.entries()) {
+        expect(await collect(store().readAll({ prefixes, after: position }))).toEqual(events.slice(index + 1))
+        expect(await collect(store().readAll({ prefixes, after: position, limit: 1 }))).toEqual(events.slice(index + 1, index + 2))
       }
-      expect(await collect(store().readAll({ prefixes, limit: 3 }))).toEqual(all.slice(0, 3))
+      expect(await collect(store().readAll({ prefixes, limit: 3 }))).toEqual(events.slice(0, 3))
       expect(await collect(store().readAll({ prefixes, limit: 0 }))).toEqual([])
       expect(getEventNumbers(await collect(store().readAll({ prefixes: [`${category}noise-`], limit: 1_501 })))).toHaveLength(1_501)
     })
 
     it('finds the last event of the streams that match a prefix', async () => {
       const category = createUniqueCategory()
-      const last = (...prefixes: string[]) => store().last(prefixes.map((prefix) => category + prefix))
-      expect(await last('')).toBeUndefined()
-      for (const rest of ['a-1', 'b_1', 'a-2', 'a%1']) {
-        await appendOk(store(), `${category}${rest}`, numberedEvents(2))
+      const findLast = (...prefixes: string[]) => store().last(prefixes.map((prefix) => category + prefix))
+      expect(await findLast('')).toBeUndefined()
+      for (const suffix of ['a-1', 'b_1', 'a-2', 'a%1']) {
+        await appendOk(store(), `${category}${suffix}`, numberedEvents(2))
       }
       await appendOk(store(), `${category}noise`, numberedEvents(700))
-      expect(await last('a-')).toMatchObject({ stream: `${category}a-2`, revision: 1, data: { n: 1 } })
-      expect(await last('b_', 'a-1')).toMatchObject({ stream: `${category}b_1`, revision: 1 })
-      expect(await last('a')).toMatchObject({ stream: `${category}a%1` })
-      expect(await last('c')).toBeUndefined()
+      expect(await findLast('a-')).toMatchObject({ stream: `${category}a-2`, revision: 1, data: { n: 1 } })
+      expect(await findLast('b_', 'a-1')).toMatchObject({ stream: `${category}b_1`, revision: 1 })
+      expect(await findLast('a')).toMatchObject({ stream: `${category}a%1` })
+      expect(await findLast('c')).toBeUndefined()
       expect(await store().last([])).toBeUndefined()
     })
 

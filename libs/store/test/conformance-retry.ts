@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision } from '../src/index.js'
 import { appendOk, collect, numberedEvent, numberedEvents, createUniqueCategory } from './store-fixture.js'
 
-const written = async (store: EventStore, later: number) => {
+const seedStream = async (store: EventStore, laterEventCount: number) => {
   const stream = `${createUniqueCategory()}-1`
   await appendOk(store, stream, [numberedEvent(0)], 'noStream')
   const events = numberedEvents(3)
   const first = await appendOk(store, stream, events, 0)
-  for (let n = 0; n < later; n += 1) {
+  for (let n = 0; n < laterEventCount; n += 1) {
     await appendOk(store, stream, [numberedEvent(n)])
   }
-  return { stream, events, first, count: 4 + later }
+  return { stream, events, first, count: 4 + laterEventCount }
 }
 
 const expectCount = async (store: EventStore, stream: string, count: number) =>
@@ -24,11 +24,18 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       { expected: 'any', later: 0 },
       { expected: 'any', later: 5 },
       { expected: 'exists', later: 5 },
-    ])('returns the original result for expected revision $expected after $later more events', async ({ expected, later }) => {
-      const { stream, events, first, count } = await written(store(), later)
-      expect(await store().append(stream, events, expected)).toMatchObject({ ok: true, revision: first.revision, position: first.position })
-      await expectCount(store(), stream, count)
-    })
+    ])(
+      'returns the original result for expected revision $expected after $later more events',
+      async ({ expected, later: laterEventCount }) => {
+        const { stream, events, first, count } = await seedStream(store(), laterEventCount)
+        expect(await store().append(stream, events, expected)).toMatchObject({
+          ok: true,
+          revision: first.revision,
+          position: first.position,
+        })
+        await expectCount(store(), stream, count)
+      },
+    )
 
     it('returns the original result when the expected revision is noStream', async () => {
       const stream = `${createUniqueCategory()}-1`
@@ -44,13 +51,13 @@ export const describeRetryConformance = (store: () => EventStore): void => {
     })
 
     it('treats a prefix of the original events as a retry', async () => {
-      const { stream, events, first } = await written(store(), 1)
+      const { stream, events, first } = await seedStream(store(), 1)
       expect(await store().append(stream, events.slice(0, 2), 0)).toMatchObject({ ok: true, revision: first.revision - 1 })
       await expectCount(store(), stream, 5)
     })
 
     it('compares only the IDs, and does not overwrite the stored data', async () => {
-      const { stream, events } = await written(store(), 1)
+      const { stream, events } = await seedStream(store(), 1)
       expect(
         await store().append(
           stream,
@@ -76,12 +83,12 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       { name: 'the events are stored at a later revision', expected: 'noStream', pick: (events) => events },
       { name: 'a new event follows the stored ones', expected: 'any', pick: (events) => [...events, numberedEvent()] },
     ])('returns a conflict when $name (expected revision: $expected)', async ({ expected, pick }) => {
-      const { stream, events, count } = await written(store(), 2)
+      const { stream, events, count } = await seedStream(store(), 2)
       expect(await store().append(stream, pick(events), expected)).toEqual({ ok: false, expected, actual: count - 1 })
       await expectCount(store(), stream, count)
     })
 
-    it('writes once when the same append is made concurrently', async () => {
+    it('stores the events only once when identical appends run concurrently', async () => {
       const stream = `${createUniqueCategory()}-1`
       const events = numberedEvents(2)
       const results = await Promise.all(Array.from({ length: 6 }, () => store().append(stream, events, 'noStream')))

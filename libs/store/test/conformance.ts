@@ -13,12 +13,12 @@ import type { StoreUnderTest } from './store-fixture.js'
  */
 export const describeEventStoreConformance = (name: string, makeStore: () => Promise<StoreUnderTest>): void => {
   describe(`${name} as an event store`, () => {
-    let made: StoreUnderTest
+    let storeUnderTest: StoreUnderTest
     beforeAll(async () => {
-      made = await makeStore()
+      storeUnderTest = await makeStore()
     })
-    afterAll(() => made?.close())
-    const store = (): EventStore => made.store
+    afterAll(() => storeUnderTest?.close())
+    const store = (): EventStore => storeUnderTest.store
 
     describeAppendConformance(store)
     describeRetryConformance(store)

@@ -18,7 +18,7 @@ export const createMemoryStore = (): EventStore => {
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
   const head = () => log.at(-1)?.position ?? -1n
-  const inStream = (stream: string) => log.filter((event) => event.stream === stream)
+  const getStreamEvents = (stream: string) => log.filter((event) => event.stream === stream)
   const assertOpen = () => {
     if (closing.signal.aborted) {
       throw new StoreUnavailableError('the store is closed')
@@ -29,8 +29,8 @@ export const createMemoryStore = (): EventStore => {
     assertOpen()
     const events =
       direction === 'forwards'
-        ? inStream(stream).filter(({ revision }) => revision >= (from ?? 0))
-        : inStream(stream)
+        ? getStreamEvents(stream).filter(({ revision }) => revision >= (from ?? 0))
+        : getStreamEvents(stream)
             .filter(({ revision }) => revision <= (from ?? Infinity))
             .toReversed()
     yield* events.slice(0, limit)
@@ -38,14 +38,14 @@ export const createMemoryStore = (): EventStore => {
 
   async function* readAll({ after = -1n, prefixes, limit = Infinity }: ReadAllOptions = {}) {
     assertOpen()
-    yield* log.filter(({ position, stream }) => position > after && wanted(stream, prefixes)).slice(0, limit)
+    yield* log.filter(({ position, stream }) => position > after && matchesPrefixes(stream, prefixes)).slice(0, limit)
   }
 
   const follow = ({ after, prefixes, signal }: FollowOptions = {}) => {
-    const read = (behind: bigint): LogBatch => {
-      const events = log.filter(({ position }) => position > behind).slice(0, 500)
-      const position = events.at(-1)?.position ?? behind
-      return { events: events.filter(({ stream }) => wanted(stream, prefixes)), position, caughtUp: position >= head() }
+    const read = (afterPosition: bigint): LogBatch => {
+      const events = log.filter(({ position }) => position > afterPosition).slice(0, 500)
+      const position = events.at(-1)?.position ?? afterPosition
+      return { events: events.filter(({ stream }) => matchesPrefixes(stream, prefixes)), position, caughtUp: position >= head() }
     }
     return followLog({ read, growth, signal: signal ? AbortSignal.any([closing.signal, signal]) : closing.signal }, after)
   }
@@ -55,40 +55,40 @@ export const createMemoryStore = (): EventStore => {
     alwaysDeduplicates: true,
     revisionOf: (stream) => {
       assertOpen()
-      return inStream(stream).length - 1
+      return getStreamEvents(stream).length - 1
     },
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
       assertOpen()
-      const written = inStream(stream)
-      const last = written.length - 1
-      const known = new Map(written.map(({ id, revision }) => [id, revision]))
+      const storedEvents = getStreamEvents(stream)
+      const lastRevision = storedEvents.length - 1
+      const revisionById = new Map(storedEvents.map(({ id, revision }) => [id, revision]))
       const verdict = checkAppend(
         expected,
-        last,
-        events.map(({ id }) => known.get(id)),
+        lastRevision,
+        events.map(({ id }) => revisionById.get(id)),
       )
       if (verdict.kind === 'conflict') {
-        return { ok: false, expected, actual: last }
+        return { ok: false, expected, actual: lastRevision }
       }
       const idempotent = verdict.kind === 'idempotent'
       if (!idempotent) {
         for (const [index, event] of structuredClone(events).entries()) {
-          log.push({ ...event, stream, revision: last + 1 + index, position: BigInt(log.length + 1) })
+          log.push({ ...event, stream, revision: lastRevision + 1 + index, position: BigInt(log.length + 1) })
         }
         growth.notify()
       }
-      const revision = idempotent ? verdict.revision : last + events.length
-      return { ok: true, revision, position: inStream(stream)[revision]?.position ?? -1n, idempotent }
+      const revision = idempotent ? verdict.revision : lastRevision + events.length
+      return { ok: true, revision, position: getStreamEvents(stream)[revision]?.position ?? -1n, idempotent }
     },
     readStream,
     readAll,
     follow,
     head: async () => head(),
-    last: async (prefixes) => log.findLast(({ stream }) => wanted(stream, prefixes)),
+    last: async (prefixes) => log.findLast(({ stream }) => matchesPrefixes(stream, prefixes)),
     assertWritable: async () => assertOpen(),
     close: async () => closing.abort(),
   }
 }
 
-const wanted = (stream: string, prefixes?: readonly string[]) => !prefixes || prefixes.some((prefix) => stream.startsWith(prefix))
+const matchesPrefixes = (stream: string, prefixes?: readonly string[]) => !prefixes || prefixes.some((prefix) => stream.startsWith(prefix))

@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createClock } from '../src/index.js'
 
-const still = () => 0
+const frozenSteadyClock = () => 0
 
 it('does not go backward when the wall clock is set back', () => {
-  const wall = [1_000, 2_000, 500, 1_999, 2_001]
-  const clock = createClock(() => wall.shift()!, still)
+  const wallTimes = [1_000, 2_000, 500, 1_999, 2_001]
+  const clock = createClock(() => wallTimes.shift()!, frozenSteadyClock)
   expect([clock.now(), clock.now(), clock.now(), clock.now(), clock.now()]).toEqual([1_000, 2_000, 2_000, 2_000, 2_001])
 })
 
@@ -16,12 +16,12 @@ it('runs at half speed after the wall clock is set back, until the wall clock ca
     () => wall,
     () => steady,
   )
-  const after = (ms: number) => ((steady += ms), (wall += ms), clock.now())
+  const advanceBy = (ms: number) => ((steady += ms), (wall += ms), clock.now())
   expect(clock.now()).toBe(10_000_000)
   wall -= 3_600_000
-  expect([after(1_000), after(1_000)]).toEqual([10_000_500, 10_001_000])
-  expect(after(7_200_000)).toBe(wall)
-  expect(after(1_000)).toBe(wall)
+  expect([advanceBy(1_000), advanceBy(1_000)]).toEqual([10_000_500, 10_001_000])
+  expect(advanceBy(7_200_000)).toBe(wall)
+  expect(advanceBy(1_000)).toBe(wall)
 })
 
 it('never goes backward or falls behind the wall clock, for any sequence of wall clock changes', () => {
@@ -48,13 +48,13 @@ it('never goes backward or falls behind the wall clock, for any sequence of wall
 })
 
 it('formats the monotonic time as an RFC 3339 timestamp with milliseconds', () => {
-  const wall = [Date.UTC(2026, 2, 26, 17, 29, 16), 0]
-  const clock = createClock(() => wall.shift()!, still)
+  const wallTimes = [Date.UTC(2026, 2, 26, 17, 29, 16), 0]
+  const clock = createClock(() => wallTimes.shift()!, frozenSteadyClock)
   expect([clock.timestamp(), clock.timestamp()]).toEqual(['2026-03-26T17:29:16.000Z', '2026-03-26T17:29:16.000Z'])
 })
 
 it('uses the system clock by default', () => {
   const before = Date.now()
-  const said = createClock().now()
-  expect(said >= before && said <= Date.now()).toBe(true)
+  const now = createClock().now()
+  expect(now >= before && now <= Date.now()).toBe(true)
 })

@@ -21,7 +21,7 @@ const createEveryStream = () => Promise.all(Array.from({ length: 2 ** streamLeng
 
 describe('a stream with foreign events', () => {
   it.each(['forwards', 'backwards'] as const)(
-    'returns only our own events when read %s, and counts only those toward the limit',
+    "returns only the ledger's own events when read %s, and does not count foreign events toward the limit",
     async (direction) => {
       for (const { store, ownRevisions } of await createEveryStream()) {
         const expected = direction === 'forwards' ? ownRevisions : ownRevisions.toReversed()
@@ -36,8 +36,8 @@ describe('a stream with foreign events', () => {
   it('can still be searched with a binary search', async () => {
     for (const { store, revisions, ownRevisions } of await createEveryStream()) {
       for (const target of revisions) {
-        const found = await bisectStream(withoutForeignEvents(store), 's', ({ revision }) => revision < target)
-        expect(found - 1).toBe(ownRevisions.findLast((revision) => revision < target) ?? -1)
+        const boundary = await bisectStream(withoutForeignEvents(store), 's', ({ revision }) => revision < target)
+        expect(boundary - 1).toBe(ownRevisions.findLast((revision) => revision < target) ?? -1)
       }
     }
   })

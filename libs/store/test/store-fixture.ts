@@ -12,12 +12,12 @@ export interface StoreUnderTest {
 /** Each test uses its own category, because the store may contain events from other tests. */
 export const createUniqueCategory = (): string => `conformance${randomUUID().replaceAll('-', '')}`
 
-export const numberedEvent = (n = 0, extra: Partial<EventToAppend> = {}): EventToAppend => ({
+export const numberedEvent = (n = 0, overrides: Partial<EventToAppend> = {}): EventToAppend => ({
   id: randomUUID(),
   type: 'Counted',
   data: { n },
   metadata: { by: 'conformance' },
-  ...extra,
+  ...overrides,
 })
 
 export const numberedEvents = (count: number): EventToAppend[] => Array.from({ length: count }, (_, n) => numberedEvent(n))
@@ -60,10 +60,10 @@ export const appendOk = async (store: EventStore, stream: string, events: readon
 }
 
 /** Fails with a description instead of hanging if the promise never settles. The default timeout allows for a busy machine. */
-export const expectWithin = async <T>(what: string, promise: Promise<T>, ms = 60_000): Promise<T> => {
+export const expectWithin = async <T>(description: string, promise: Promise<T>, timeoutMs = 60_000): Promise<T> => {
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`Timed out after ${ms} ms waiting for: ${what}`)), ms)
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(`Timed out after ${timeoutMs} ms waiting for: ${description}`)), timeoutMs)
   })
-  return Promise.race([promise, late]).finally(() => clearTimeout(timer))
+  return Promise.race([promise, timeout]).finally(() => clearTimeout(timer))
 }

@@ -19,7 +19,7 @@ export const roomEvent = (
   overrides: Partial<RoomEventMetadata> & { readonly id?: string } = {},
 ): EventToAppend => {
   const { id = idOf(JSON.stringify([event, second, overrides])), ...metadata } = overrides
-  const full = {
+  const fullMetadata = {
     schema: 1,
     occurredAt: at(second),
     recordedAt: at(second),
@@ -30,7 +30,7 @@ export const roomEvent = (
     sdkAppId: 1400000000,
     ...metadata,
   } satisfies RoomEventMetadata
-  return { id, type: event.type, data: event.data as unknown as JsonObject, metadata: full as unknown as JsonObject }
+  return { id, type: event.type, data: event.data as unknown as JsonObject, metadata: fullMetadata as unknown as JsonObject }
 }
 
 export const created = (roomId: string, owner: string | undefined, info: object = {}): Fact => ({
@@ -45,16 +45,16 @@ export const ownerChanged = (roomId: string, from: string | undefined, to: strin
 export const destroyed = (roomId: string, cause: string | null = 'Destroy'): Fact => ({ type: 'RoomDestroyed', data: { roomId, cause } })
 export const observed = (roomId: string, owner: string): Fact => ({ type: 'RoomObserved', data: { roomId, exists: true, owner, info: {} } })
 
-const request =
+const createRequestBuilder =
   (type: Request['type']) =>
-  (roomId: string, operationId: string, parameters: object = {}, by = 'dashboard'): Request => ({
+  (roomId: string, operationId: string, parameters: object = {}, apiKeyId = 'dashboard'): Request => ({
     type,
-    data: { operationId, roomId, parameters, requestedBy: { kind: 'apiKey', id: by } },
+    data: { operationId, roomId, parameters, requestedBy: { kind: 'apiKey', id: apiKeyId } },
   })
-export const updateRequested = request('RoomUpdateRequested')
-export const destructionRequested = request('RoomDestructionRequested')
-export const creationRequested = request('RoomCreationRequested')
-export const ownerChangeRequested = request('OwnerChangeRequested')
+export const updateRequested = createRequestBuilder('RoomUpdateRequested')
+export const destructionRequested = createRequestBuilder('RoomDestructionRequested')
+export const creationRequested = createRequestBuilder('RoomCreationRequested')
+export const ownerChangeRequested = createRequestBuilder('OwnerChangeRequested')
 export const accepted = (operationId: string): Outcome => ({
   type: 'RequestAccepted',
   data: { operationId, vendor: { errorCode: 0, requestId: 'r' }, statistics: { totalViewers: 3 } },

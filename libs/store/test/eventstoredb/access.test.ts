@@ -20,22 +20,22 @@ describe('a connection to a server with authentication and TLS', () => {
     await admin.dispose()
   })
   afterAll(() => double.close())
-  const opened = async (user: string, password: string) =>
+  const openStoreAs = async (user: string, password: string) =>
     openEsdbStoreWithoutProjections({ connectionString: double.urlAs(user, password) })
 
   it('accepts a password with percent-encoded special characters', async () => {
-    const store = await opened('service', users.service.password)
+    const store = await openStoreAs('service', users.service.password)
     await appendOk(store, 'access-1', [numberedEvent(1)])
     expect(await collect(store.readStream('access-1'))).toHaveLength(1)
     await store.close()
   })
 
   it('fails to open and names the missing permission if the user may not read $all', async () => {
-    await expect(opened('guest', 'guest')).rejects.toThrow(/read \$all/)
+    await expect(openStoreAs('guest', 'guest')).rejects.toThrow(/read \$all/)
   })
 
   it('fails to open with a wrong password, without revealing the password', async () => {
-    const opening = expectWithin('a response', opened('service', 'wrong-secret'))
+    const opening = expectWithin('a response', openStoreAs('service', 'wrong-secret'))
     const error: unknown = await opening.catch((error: unknown) => error)
     expect(error).toBeInstanceOf(StoreUnavailableError)
     expect(String(error)).toMatch(/access denied. Check the user and password/)
@@ -47,7 +47,7 @@ describe('a connection to a server with authentication and TLS', () => {
     await admin.appendToStream('closed-1', jsonEvent({ type: 'T', data: {} }), { expectedRevision: ANY })
     await admin.setStreamMetadata('closed-1', { acl: { readRoles: ['$admins'], writeRoles: ['admin'] } })
     await admin.dispose()
-    const store = await opened('service', users.service.password)
+    const store = await openStoreAs('service', users.service.password)
     await expect(store.append('closed-1', [numberedEvent()], 'any')).rejects.toThrow(/access denied.*ACL/)
     await expect(collect(store.readStream('closed-1'))).rejects.toThrow(/access denied/)
     await appendOk(store, 'open-1', [numberedEvent()])
@@ -55,19 +55,19 @@ describe('a connection to a server with authentication and TLS', () => {
   })
 
   it('requires a login to manage projections, and admin rights to delete them', async () => {
-    const as = (url: string) => EventStoreDBClient.connectionString(url)
-    const [user, nobody] = [as(double.urlAs('service', users.service.password)), as(double.url)]
-    const typeOf = (call: Promise<unknown>) =>
+    const connect = (url: string) => EventStoreDBClient.connectionString(url)
+    const [userClient, anonymousClient] = [connect(double.urlAs('service', users.service.password)), connect(double.url)]
+    const getOutcomeType = (call: Promise<unknown>) =>
       call.then(
         () => 'done',
         (error: unknown) => (error as { type?: string }).type,
       )
-    await user.createProjection('mine', 'fromAll().when({ T: () => undefined })')
-    expect(await typeOf(user.disableProjection('mine'))).toBe('done')
-    expect(await typeOf(user.deleteProjection('mine'))).toBe('access-denied')
-    expect(await typeOf(nobody.getProjectionStatus('mine'))).toBe('access-denied')
-    expect(await typeOf(nobody.getProjectionState('mine'))).toBe('access-denied')
-    await Promise.all([user.dispose(), nobody.dispose()])
+    await userClient.createProjection('mine', 'fromAll().when({ T: () => undefined })')
+    expect(await getOutcomeType(userClient.disableProjection('mine'))).toBe('done')
+    expect(await getOutcomeType(userClient.deleteProjection('mine'))).toBe('access-denied')
+    expect(await getOutcomeType(anonymousClient.getProjectionStatus('mine'))).toBe('access-denied')
+    expect(await getOutcomeType(anonymousClient.getProjectionState('mine'))).toBe('access-denied')
+    await Promise.all([userClient.dispose(), anonymousClient.dispose()])
   })
 
   it('returns access-denied when an unauthorized user sends a batch append with the official client', async () => {
@@ -81,11 +81,11 @@ describe('a connection to a server with authentication and TLS', () => {
 describe('a server that has no TLS', () => {
   it('denies access because the client silently omits the credentials', async () => {
     const double = await startDouble({ users: { admin: { password: 'changeit', groups: ['$admins'] } } })
-    const store = await openEsdbStoreWithoutProjections({ connectionString: double.urlAs('admin', 'wrong') }).catch(
+    const result = await openEsdbStoreWithoutProjections({ connectionString: double.urlAs('admin', 'wrong') }).catch(
       (error: unknown) => error,
     )
-    expect(store).toBeInstanceOf(StoreUnavailableError)
-    expect(String(store)).toContain('access denied')
+    expect(result).toBeInstanceOf(StoreUnavailableError)
+    expect(String(result)).toContain('access denied')
     await double.close()
   })
 })

@@ -10,13 +10,13 @@ const startCuttableProxy = async (url: string) => {
   const server = new URL(url.replace(/^esdb:/, 'http:'))
   const target = { port: Number(server.port || 2113), host: server.hostname }
   const sockets = new Set<Socket>()
-  const relay = createServer((near) => {
-    const far = connect(target)
-    for (const end of [near, far]) {
-      sockets.add(end)
-      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), sockets.delete(end)))
+  const relay = createServer((clientSocket) => {
+    const serverSocket = connect(target)
+    for (const socket of [clientSocket, serverSocket]) {
+      sockets.add(socket)
+      socket.on('error', () => undefined).on('close', () => (clientSocket.destroy(), serverSocket.destroy(), sockets.delete(socket)))
     }
-    near.pipe(far).pipe(near)
+    clientSocket.pipe(serverSocket).pipe(clientSocket)
   })
   await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
   const { port } = relay.address() as AddressInfo
@@ -24,8 +24,8 @@ const startCuttableProxy = async (url: string) => {
   return {
     url: server.href.replace(/^http:/, 'esdb:'),
     cut: () => {
-      for (const line of sockets) {
-        line.destroy()
+      for (const socket of sockets) {
+        socket.destroy()
       }
     },
     close: () => void relay.close(),
@@ -43,38 +43,40 @@ const write = async (store: EventStore, stream: string, count: number, expectRev
 export const describeConnectionDrops = (server: { readonly url: string }): void => {
   describe('a connection that is dropped repeatedly', () => {
     it('does not lose or duplicate events for writers or subscribers', async () => {
-      const line = await startCuttableProxy(server.url)
-      const store = await openEsdbStoreWithoutProjections({ connectionString: line.url })
+      const proxy = await startCuttableProxy(server.url)
+      const store = await openEsdbStoreWithoutProjections({ connectionString: proxy.url })
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
-      const seen: unknown[] = []
+      const receivedEvents: unknown[] = []
       const follow = async () => {
         for await (const item of flattenBatches(store.follow({ prefixes }))) {
           if (!isCaughtUp(item)) {
-            seen.push(item)
+            receivedEvents.push(item)
           }
-          if (seen.length === 600) {
+          if (receivedEvents.length === 600) {
             return
           }
         }
       }
       const following = follow()
-      let cuts = 0
-      const done = Promise.all([0, 1, 2, 3, 4, 5].map((n) => write(store, `${category}-${n}`, 100, n % 2 === 0))).then(() => (cuts = -cuts))
-      while (cuts >= 0 && cuts < 25) {
+      let cutCount = 0
+      const writing = Promise.all([0, 1, 2, 3, 4, 5].map((n) => write(store, `${category}-${n}`, 100, n % 2 === 0))).then(
+        () => (cutCount = -cutCount),
+      )
+      while (cutCount >= 0 && cutCount < 25) {
         await delay(40)
-        line.cut()
-        cuts += 1
+        proxy.cut()
+        cutCount += 1
       }
-      await expectWithin('all appends', done)
+      await expectWithin('all appends', writing)
       await expectWithin('all events at the follower', following)
 
-      const inLog = await collect(store.readAll({ prefixes }))
-      expect(Math.abs(cuts)).toBeGreaterThan(3)
-      expect(inLog).toHaveLength(600)
-      expect(seen).toEqual(inLog)
+      const loggedEvents = await collect(store.readAll({ prefixes }))
+      expect(Math.abs(cutCount)).toBeGreaterThan(3)
+      expect(loggedEvents).toHaveLength(600)
+      expect(receivedEvents).toEqual(loggedEvents)
       await store.close()
-      line.close()
+      proxy.close()
     })
   })
 }

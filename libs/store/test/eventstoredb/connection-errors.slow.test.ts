@@ -16,12 +16,12 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
   })
 
   it('throws StoreUnavailableError if the server accepts connections but stays silent', async () => {
-    const silent = createServer(() => undefined)
-    await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
-    const { port } = silent.address() as AddressInfo
+    const silentServer = createServer(() => undefined)
+    await new Promise<void>((resolve) => silentServer.listen(0, '127.0.0.1', resolve))
+    const { port } = silentServer.address() as AddressInfo
     const opening = openEsdbStoreWithoutProjections({ connectionString: `esdb://127.0.0.1:${port}?tls=false` })
     await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
-    silent.close()
+    silentServer.close()
   })
 
   it('reports that the server is not responding if all cluster nodes are down', async () => {
@@ -47,25 +47,25 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     ['tls=false on a server that uses TLS', { tls: true }, (url: string) => url.replace(/tls=.*/, 'tls=false'), /Check host, port, tls/],
     ['tls=true on a server without TLS', {}, (url: string) => url.replace('tls=false', 'tls=true'), /needs tls=false/],
     ['an unresolvable host name', {}, (url: string) => url.replace('127.0.0.1', 'nobody.invalid'), /host name could not be resolved/],
-  ])('explains how to fix a connection string with %s', async (_, options, change, message) => {
+  ])('explains how to fix a connection string with %s', async (_, options, changeUrl, message) => {
     const double = await startDouble(options)
-    const opening = openEsdbStoreWithoutProjections({ connectionString: change(double.url), retryForMs: 1_000 })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: changeUrl(double.url), retryForMs: 1_000 })
     await expect(expectWithin('a response', opening)).rejects.toThrow(message)
     await double.close()
   })
 })
 
 describe('an invalid server certificate', () => {
-  const longAgo = new Date('2026-01-31T12:00:00.000Z')
+  const expiryDate = new Date('2026-01-31T12:00:00.000Z')
   it.each([
-    ['has expired', makeCertificate(longAgo), /certificate of localhost expired at 2026-01-31T12:00:00.000Z\. Renew it/],
+    ['has expired', makeCertificate(expiryDate), /certificate of localhost expired at 2026-01-31T12:00:00.000Z\. Renew it/],
     [
       'belongs to another host',
       makeCertificate(undefined, 'node7'),
       /certificate of localhost does not match that host name \(valid names: DNS:node7, IP/,
     ],
-  ])('is reported with a specific error message if the certificate %s', async (_, made, message) => {
-    const certificate = await made
+  ])('is reported with a specific error message if the certificate %s', async (_, pendingCertificate, message) => {
+    const certificate = await pendingCertificate
     const double = await startDouble({ tls: true, certificate })
     const opening = openEsdbStoreWithoutProjections({ connectionString: double.url.replace('127.0.0.1', 'localhost'), retryForMs: 500 })
     await expect(expectWithin('a response', opening)).rejects.toThrow(message)
@@ -76,14 +76,14 @@ describe('an invalid server certificate', () => {
 describe('an unknown option in the connection string', () => {
   it('is logged by name, without the password', async () => {
     const double = await startDouble({ tls: true, users: { admin: { password: 'hidden-one', groups: ['$admins'] } } })
-    const printed = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
+    const consoleWarn = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
     const warnings: string[] = []
     const connectionString = `${double.urlAs('admin', 'hidden-one')}&connectTimeout=5`
     const store = await openEsdbStoreWithoutProjections({ connectionString, logger: collectMessages(warnings) })
-    expect(printed).not.toHaveBeenCalled()
+    expect(consoleWarn).not.toHaveBeenCalled()
     expect(warnings).toEqual([expect.stringMatching(/Unknown option key "connectTimeout"/)])
     expect(warnings.join()).not.toContain('hidden-one')
-    printed.mockRestore()
+    consoleWarn.mockRestore()
     await store.close()
     await double.close()
   })

@@ -16,23 +16,23 @@ describe('a client that is connected to a follower node', () => {
   let projections: Projections
   beforeEach(async () => {
     cluster = await startCluster(3)
-    const opened = await openEventStoreDb({ connectionString: `${cluster.url}&nodePreference=follower` })
-    store = opened.store
-    projections = opened.projections([definition], { check: checkDefinition })
+    const database = await openEventStoreDb({ connectionString: `${cluster.url}&nodePreference=follower` })
+    store = database.store
+    projections = database.projections([definition], { check: checkDefinition })
   })
   afterEach(async () => {
     await store.close()
     await cluster.close()
   })
-  const appendsOpenAt = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
+  const countOpenAppends = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
 
   it('reconnects to the leader to append, and fails over when that leader dies', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
-    expect(appendsOpenAt(0)).toBe(1)
+    expect(countOpenAppends(0)).toBe(1)
     await cluster.stop(0)
     cluster.lead(2)
     await appendOk(store, 'room-1', [numberedEvent(1)], 0)
-    expect(appendsOpenAt(2)).toBe(1)
+    expect(countOpenAppends(2)).toBe(1)
     expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
   })
 
@@ -41,7 +41,7 @@ describe('a client that is connected to a follower node', () => {
     cluster.isolate(0)
     cluster.lead(1)
     await expectWithin('the append', appendOk(store, 'room-1', [numberedEvent(1)], 0))
-    expect(appendsOpenAt(1)).toBe(1)
+    expect(countOpenAppends(1)).toBe(1)
   })
 
   it('sends projection requests to the leader', async () => {

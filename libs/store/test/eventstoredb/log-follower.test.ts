@@ -14,12 +14,12 @@ it("does not treat a subscription's caught-up message as a new event", async () 
   const double = await doubles.start()
   const client = EventStoreDBClient.connectionString(double.url)
   onTestFinished(() => client.dispose())
-  let messages = 0
-  const listening = subscribeToLogGrowth(client).on('data', () => (messages += 1))
-  await once(listening, 'data')
+  let messageCount = 0
+  const subscription = subscribeToLogGrowth(client).on('data', () => (messageCount += 1))
+  await once(subscription, 'data')
   double.dropSubscriptions()
-  await once(listening, 'error')
-  expect(messages, 'only the confirmation').toBe(1)
+  await once(subscription, 'error')
+  expect(messageCount, 'only the confirmation').toBe(1)
 })
 
 /** Starts a follower at the end of an empty log. The fake server has not confirmed the subscription yet. */
@@ -30,7 +30,7 @@ const followLog = async (canWait = false) => {
   const reader = {
     head: async () => BigInt(streams.length - 1),
     log: async function* ({ after = -1n, limit = Infinity }) {
-      const events = streams.map((stream, at) => ({ stream, position: BigInt(at) }) as RecordedEvent)
+      const events = streams.map((stream, index) => ({ stream, position: BigInt(index) }) as RecordedEvent)
       yield* events.filter(({ stream, position }) => position > after && stream.startsWith('room-')).slice(0, limit)
     },
     stream: async function* (stream: string) {
@@ -38,14 +38,14 @@ const followLog = async (canWait = false) => {
     },
     inspect: async () => ({ restriction: undefined, firstRevision: 0 }),
   }
-  const listening = Object.assign(new PassThrough({ objectMode: true }), { cancel: async () => undefined })
+  const subscription = Object.assign(new PassThrough({ objectMode: true }), { cancel: async () => undefined })
   const pauses: number[] = []
   let endPause: (() => void) | undefined
   const pause = (ms: number) => new Promise<void>((resolve) => void (pauses.push(ms), (endPause = resolve)))
   const { follow, wake } = createLogFollower(
     { client: {}, closing: closing.signal } as never,
     reader as never,
-    () => listening as never,
+    () => subscription as never,
     pause,
   )
   const batches = follow({ prefixes: ['room-'], canWait }, closing.signal)
@@ -58,11 +58,11 @@ const followLog = async (canWait = false) => {
     add,
     next,
     wake,
-    confirm: () => listening.write(true),
+    confirm: () => subscription.write(true),
     /** Reports a new event, which makes the follower switch to polling. */
     beginPolling: async () => {
-      listening.write(true)
-      listening.write(true)
+      subscription.write(true)
+      subscription.write(true)
       await vi.waitUntil(() => pauses.length === 1, { timeout: 10_000, interval: 1 })
       add(1)
       wake()

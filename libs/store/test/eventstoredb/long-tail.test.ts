@@ -7,24 +7,24 @@ import { openEventStoreDb } from '../../src/eventstoredb/index.js'
 import { createCountingProjection } from './projections/workbench.js'
 
 /** A projection rebuild leaves a long tail of emitted events, one for each event in the ledger. */
-const tail = 5_000
+const tailLength = 5_000
 
 describe('the store, when the log ends with many events that are unrelated to rooms', () => {
-  const counted = createCountingProjection()
+  const counter = createCountingProjection()
   let double: Double
-  let opened: Awaited<ReturnType<typeof openEventStoreDb>>
+  let database: Awaited<ReturnType<typeof openEventStoreDb>>
   const append = (stream: string, count: number, type = 'Happened') =>
-    opened.store.append(
+    database.store.append(
       stream,
       Array.from({ length: count }, () => ({ id: randomUUID(), type, data: {}, metadata: {} })),
       'any',
     )
   beforeAll(async () => {
     double = await startDouble()
-    opened = await openEventStoreDb({ connectionString: double.url })
-    await append(`${counted.tag}-a`, 3)
+    database = await openEventStoreDb({ connectionString: double.url })
+    await append(`${counter.tag}-a`, 3)
     // Wait for the links, so that they are interleaved with the events, as on a server that keeps up.
-    for (let count = 100; count <= tail; count += 100) {
+    for (let count = 100; count <= tailLength; count += 100) {
       await append('emitted-a', 100)
       while (double.log.stream('$ce-emitted').length < count) {
         await delay(1)
@@ -32,23 +32,23 @@ describe('the store, when the log ends with many events that are unrelated to ro
     }
   })
   afterAll(async () => {
-    await opened.store.close()
+    await database.store.close()
     await double.close()
   })
 
   it('finds the newest room event without scanning the unrelated events after it', async () => {
     const before = double.looked
-    expect(await opened.store.last([`${counted.tag}-`])).toMatchObject({ stream: `${counted.tag}-a`, revision: 2 })
-    expect(await opened.store.last(['nothing-'])).toBeUndefined()
-    expect(double.looked - before).toBeLessThan(tail / 10)
+    expect(await database.store.last([`${counter.tag}-`])).toMatchObject({ stream: `${counter.tag}-a`, revision: 2 })
+    expect(await database.store.last(['nothing-'])).toBeUndefined()
+    expect(double.looked - before).toBeLessThan(tailLength / 10)
   })
 
   it('rebuilds a projection and reports its status without scanning the unrelated events', async () => {
-    const projections = opened.projections([counted.definition], { check: checkDefinition })
+    const projections = database.projections([counter.definition], { check: checkDefinition })
     await projections.start()
     const before = double.looked
-    await projections.rebuild(counted.definition.name)
+    await projections.rebuild(counter.definition.name)
     expect(await projections.status()).toMatchObject([{ caughtUp: true, position: 2n, head: 2n }])
-    expect(double.looked - before).toBeLessThan(tail / 2)
+    expect(double.looked - before).toBeLessThan(tailLength / 2)
   })
 })

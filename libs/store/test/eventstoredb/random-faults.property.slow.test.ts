@@ -11,7 +11,7 @@ const { start, store } = useEsdbDoubles()
 /** The retry budget is not under test here, so it is large enough that a busy machine cannot exhaust it. */
 const openStore = (double: Double) => store(double, { retryForMs: 120_000 })
 
-const onAppend: Fault[] = [
+const appendFaults: Fault[] = [
   { on: 'append', kind: 'drop-before' },
   { on: 'append', kind: 'drop-after' },
   { on: 'append', kind: 'late', ms: 5 },
@@ -22,7 +22,7 @@ const onAppend: Fault[] = [
   { on: 'append', kind: 'deadline' },
   { on: 'append', kind: 'timeout-after' },
 ]
-const onRead: Fault[] = [
+const readFaults: Fault[] = [
   { on: 'read', kind: 'break', after: 2 },
   { on: 'read', kind: 'unavailable' },
   { on: 'read', kind: 'slow', ms: 1 },
@@ -37,28 +37,28 @@ const write = async (
   count: number,
   expectationKind: 'revision' | 'any' | 'exists',
 ): Promise<string[]> => {
-  const acknowledged: string[] = []
+  const acknowledgedIds: string[] = []
   for (let n = 0; n < count; n += 1) {
-    const later: ExpectedRevision = expectationKind === 'revision' ? n - 1 : expectationKind
-    const next = numberedEvent(n)
-    const { revision } = await appendOk(store, stream, [next], n === 0 ? 'noStream' : later)
+    const expectedRevision: ExpectedRevision = expectationKind === 'revision' ? n - 1 : expectationKind
+    const event = numberedEvent(n)
+    const { revision } = await appendOk(store, stream, [event], n === 0 ? 'noStream' : expectedRevision)
     expect(revision).toBe(n)
-    acknowledged.push(next.id)
+    acknowledgedIds.push(event.id)
   }
-  return acknowledged
+  return acknowledgedIds
 }
 
 const follow = async (store: EventStore, prefix: string, count: number): Promise<RecordedEvent[]> => {
-  const seen: RecordedEvent[] = []
+  const receivedEvents: RecordedEvent[] = []
   for await (const item of flattenBatches(store.follow({ prefixes: [prefix] }))) {
     if (!isCaughtUp(item)) {
-      seen.push(item)
+      receivedEvents.push(item)
     }
-    if (seen.length === count) {
+    if (receivedEvents.length === count) {
       break
     }
   }
-  return seen
+  return receivedEvents
 }
 
 const expectationKinds = ['revision', 'any', 'exists'] as const
@@ -67,26 +67,26 @@ const expectationKinds = ['revision', 'any', 'exists'] as const
 const expectExactlyOnce = async (
   store: EventStore,
   category: string,
-  streams: number,
+  streamCount: number,
   count: number,
   disrupt: () => Promise<void>,
 ): Promise<void> => {
-  const names = Array.from({ length: streams }, (_, n) => `${category}-${n}`)
-  const following = follow(store, `${category}-`, streams * count)
-  const writing = Promise.all(names.map((name, n) => write(store, name, count, expectationKinds[n % expectationKinds.length]!)))
-  const [acknowledged] = await Promise.all([expectWithin('all appends', writing, 150_000), disrupt()])
-  for (const [n, name] of names.entries()) {
-    expect((await collect(store.readStream(name))).map(({ id }) => id)).toEqual(acknowledged[n])
+  const streams = Array.from({ length: streamCount }, (_, n) => `${category}-${n}`)
+  const following = follow(store, `${category}-`, streamCount * count)
+  const writing = Promise.all(streams.map((stream, n) => write(store, stream, count, expectationKinds[n % expectationKinds.length]!)))
+  const [acknowledgedIds] = await Promise.all([expectWithin('all appends', writing, 150_000), disrupt()])
+  for (const [n, stream] of streams.entries()) {
+    expect((await collect(store.readStream(stream))).map(({ id }) => id)).toEqual(acknowledgedIds[n])
   }
   const log = await collect(store.readAll({ prefixes: [`${category}-`] }))
-  expect(log).toHaveLength(streams * count)
+  expect(log).toHaveLength(streamCount * count)
   expect(await expectWithin('all events at the follower', following)).toEqual(log)
 }
 
 const faultPlans = fc.record({
   seed: fc.integer(),
   share: fc.double({ min: 0.05, max: 0.4, noNaN: true }),
-  faults: fc.subarray([...onAppend, ...onRead], { minLength: 1 }),
+  faults: fc.subarray([...appendFaults, ...readFaults], { minLength: 1 }),
   actions: fc.array(fc.constantFrom('cut', 'drop', 'restart', 'graceful', 'pause'), { maxLength: 4 }),
 })
 
@@ -126,7 +126,7 @@ describe('the store, on a server with random faults', () => {
   it('does not lose or duplicate events across 500 appends with 50 injected faults', async () => {
     const double = await start()
     const store = await openStore(double)
-    double.faults.random({ seed: 20_260_326, share: 0.12, faults: onAppend, atMost: 50 })
+    double.faults.random({ seed: 20_260_326, share: 0.12, faults: appendFaults, atMost: 50 })
     await expectExactlyOnce(store, createUniqueCategory(), 20, 25, async () => {
       for (const action of ['drop', 'cut', 'restart', 'drop', 'graceful']) {
         await delay(150)

@@ -8,24 +8,26 @@ import { useEsdbDoubles } from './support.js'
 
 const { start, store: openStore } = useEsdbDoubles()
 
-const last = '7d3c3f60-0000-4000-8000-000000000003'
+const lastEventId = '7d3c3f60-0000-4000-8000-000000000003'
 
-const nothingCommitted: FaultKind[] = ['drop-before', 'not-leader', 'unavailable', 'cancelled', 'deadline', 'late']
-const committed: FaultKind[] = ['drop-after', 'timeout-after', 'late-answer']
+const faultsBeforeCommit: FaultKind[] = ['drop-before', 'not-leader', 'unavailable', 'cancelled', 'deadline', 'late']
+const faultsAfterCommit: FaultKind[] = ['drop-after', 'timeout-after', 'late-answer']
 
 describe('an append that fails', () => {
   it.each(
-    [...nothingCommitted, ...committed].flatMap((kind) => (['noStream', 'any'] as const).map((expected) => [kind, expected] as const)),
+    [...faultsBeforeCommit, ...faultsAfterCommit].flatMap((kind) =>
+      (['noStream', 'any'] as const).map((expected) => [kind, expected] as const),
+    ),
   )('stores the events once despite the fault %s (expected revision: %s)', async (kind, expected) => {
     const double = await start()
     const store = await openStore(double)
     double.faults.next({ on: 'append', kind }, 2)
     const result = await appendOk(store, 'room-1', [numberedEvent(0), numberedEvent(1)], expected)
-    const written = await collect(store.readStream('room-1'))
-    expect(getEventNumbers(written)).toEqual([0, 1])
-    expect(result).toMatchObject({ revision: 1, position: written[1]!.position })
+    const storedEvents = await collect(store.readStream('room-1'))
+    expect(getEventNumbers(storedEvents)).toEqual([0, 1])
+    expect(result).toMatchObject({ revision: 1, position: storedEvents[1]!.position })
     expect(double.faults.met).toHaveLength(
-      kind === 'late' || kind === 'late-answer' ? 1 : expected === 'any' && committed.includes(kind) ? 1 : 2,
+      kind === 'late' || kind === 'late-answer' ? 1 : expected === 'any' && faultsAfterCommit.includes(kind) ? 1 : 2,
     )
   })
 
@@ -58,10 +60,10 @@ describe('an append that fails', () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
-    const again = numberedEvent(1)
-    await expect(expectWithin('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailableError)
+    const event = numberedEvent(1)
+    await expect(expectWithin('an end', store.append('room-1', [event], 'noStream'))).rejects.toThrow(StoreUnavailableError)
     await double.start()
-    await appendOk(store, 'room-1', [again], 'noStream')
+    await appendOk(store, 'room-1', [event], 'noStream')
     expect(await collect(store.readStream('room-1'))).toHaveLength(1)
   })
 
@@ -87,7 +89,7 @@ describe('an append that fails', () => {
     expect(await store.append('room-1', [first], 'noStream')).toMatchObject({ ok: true, revision: 0, position: -1n })
   })
 
-  it('throws a RangeError for more than 1 MiB of data', async () => {
+  it('throws a RangeError if the events contain more than 1 MiB of data', async () => {
     const double = await start()
     const store = await openStore(double)
     await expect(store.append('room-1', [numberedEvent(0, { data: { text: 'x'.repeat(1_100_000) } })], 'any')).rejects.toThrow(RangeError)
@@ -112,12 +114,12 @@ describe('a read that fails', () => {
       const store = await openStore(double)
       await appendOk(store, 'room-1', numberedEvents(60))
       const numbers = numberedEvents(60).map(({ data }) => data['n'])
-      const trouble = { on: 'read', kind, ms: 1, after: 13 } as const
-      double.faults.next(trouble, 3)
+      const fault = { on: 'read', kind, ms: 1, after: 13 } as const
+      double.faults.next(fault, 3)
       expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual(numbers)
-      double.faults.next(trouble, 3)
+      double.faults.next(fault, 3)
       expect(getEventNumbers(await collect(store.readStream('room-1', { direction: 'backwards' })))).toEqual(numbers.toReversed())
-      double.faults.next(trouble, 4)
+      double.faults.next(fault, 4)
       expect(getEventNumbers(await collect(store.readAll()))).toEqual(numbers)
     },
   )
@@ -145,16 +147,16 @@ describe('a log subscription while the server is unavailable', () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 50 })
     await appendOk(store, 'room-1', numberedEvents(3))
-    const seen: unknown[] = []
+    const receivedNumbers: unknown[] = []
     const caughtUp = Promise.withResolvers<void>()
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
         if ('caughtUp' in item) {
           caughtUp.resolve()
         } else {
-          seen.push(item.data['n'])
+          receivedNumbers.push(item.data['n'])
         }
-        if (seen.length === 4) {
+        if (receivedNumbers.length === 4) {
           return
         }
       }
@@ -165,25 +167,25 @@ describe('a log subscription while the server is unavailable', () => {
     await double.start()
     await expect
       .poll(() =>
-        appendOk(store, 'room-1', [numberedEvent(3, { id: last })], 2).then(
+        appendOk(store, 'room-1', [numberedEvent(3, { id: lastEventId })], 2).then(
           () => true,
           () => false,
         ),
       )
       .toBe(true)
     await expectWithin('all events', following)
-    expect(seen).toEqual([0, 1, 2, 3])
+    expect(receivedNumbers).toEqual([0, 1, 2, 3])
   })
 
   it('ends immediately and without an error when it is aborted', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 50 })
-    const ending = new AbortController()
-    const following = collect(flattenBatches(store.follow({ signal: ending.signal })))
+    const controller = new AbortController()
+    const following = collect(flattenBatches(store.follow({ signal: controller.signal })))
     await expect.poll(() => double.calls.open('read')).toBeGreaterThan(0)
     await double.stop()
     await delay(300)
-    ending.abort()
+    controller.abort()
     expect((await expectWithin('the end', following, 5_000)).every((item) => 'caughtUp' in item)).toBe(true)
   })
 })

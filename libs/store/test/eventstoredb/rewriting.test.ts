@@ -13,9 +13,9 @@ const anonymize = (before: RecordedEvent, alias = 'nobody'): EventReplacement =>
 })
 
 const anonymizeStream = async (store: EventStore, stream: string, alias?: string): Promise<readonly RecordedEvent[]> => {
-  const changes = (await collect(store.readStream(stream))).map((before) => anonymize(before, alias))
-  expect(await store.rewrite!(changes)).toBe(true)
-  return changes.map(({ after: now }) => now)
+  const replacements = (await collect(store.readStream(stream))).map((before) => anonymize(before, alias))
+  expect(await store.rewrite!(replacements)).toBe(true)
+  return replacements.map(({ after: rewrittenEvents }) => rewrittenEvents)
 }
 
 describe('a store whose events were rewritten', () => {
@@ -28,10 +28,10 @@ describe('a store whose events were rewritten', () => {
 })
 
 describe('rewriting events on EventStoreDB', () => {
-  const double = useEsdbDoubles()
+  const doubles = useEsdbDoubles()
   const start = async () => {
-    const server = await double.start()
-    const [store, other] = [await double.store(server), await double.store(server)]
+    const server = await doubles.start()
+    const [store, other] = [await doubles.store(server), await doubles.store(server)]
     await appendOk(store, 'room-ann', numberedEvents(4))
     await appendOk(store, 'room-shared', numberedEvents(2))
     return { server, store, other }
@@ -40,15 +40,18 @@ describe('rewriting events on EventStoreDB', () => {
   it('returns the rewritten events at their original positions to all readers, even after a restart', async () => {
     const { server, store, other } = await start()
     const before = await collect(store.readAll())
-    const now = await anonymizeStream(store, 'room-ann')
-    const expected = before.map((old) => now.find(({ position }) => position === old.position) ?? old)
+    const rewrittenEvents = await anonymizeStream(store, 'room-ann')
+    const expected = before.map((event) => rewrittenEvents.find(({ position }) => position === event.position) ?? event)
 
     expect(await other.syncRewrites!()).toBe(await store.syncRewrites!())
-    for (const reader of [store, other, await double.store(server)]) {
+    for (const reader of [store, other, await doubles.store(server)]) {
       expect(await collect(reader.readAll())).toEqual(expected)
-      expect(await collect(reader.readAll({ prefixes: ['room-n'], limit: 3 }))).toEqual(now.slice(0, 3))
-      expect(await collect(reader.readStream('room-nobody'))).toEqual(now)
-      expect(await collect(reader.readStream('room-nobody', { direction: 'backwards', from: 2, limit: 2 }))).toEqual([now[2], now[1]])
+      expect(await collect(reader.readAll({ prefixes: ['room-n'], limit: 3 }))).toEqual(rewrittenEvents.slice(0, 3))
+      expect(await collect(reader.readStream('room-nobody'))).toEqual(rewrittenEvents)
+      expect(await collect(reader.readStream('room-nobody', { direction: 'backwards', from: 2, limit: 2 }))).toEqual([
+        rewrittenEvents[2],
+        rewrittenEvents[1],
+      ])
       expect(await collect(reader.readStream('room-ann'))).toEqual([])
     }
   })
@@ -64,9 +67,9 @@ describe('rewriting events on EventStoreDB', () => {
     const { store } = await start()
     await anonymizeStream(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
-    const retried = numberedEvent(4)
+    const retriedEvent = numberedEvent(4)
     for (const expected of [3, 3, 'exists'] as const) {
-      expect(await store.append('room-nobody', [expected === 3 ? retried : numberedEvent(5)], expected)).toMatchObject({
+      expect(await store.append('room-nobody', [expected === 3 ? retriedEvent : numberedEvent(5)], expected)).toMatchObject({
         ok: true,
         revision: expected === 3 ? 4 : 5,
       })
@@ -91,33 +94,33 @@ describe('rewriting events on EventStoreDB', () => {
 
   it('changes nothing if another process rewrote one of the events first', async () => {
     const { store, other } = await start()
-    const stale = (await collect(other.readStream('room-shared'))).map((before) => anonymize(before))
-    const now = await anonymizeStream(store, 'room-shared')
-    expect(await other.rewrite!(stale)).toBe(false)
-    expect(await collect(other.readStream('room-shared'))).toEqual(now)
+    const staleReplacements = (await collect(other.readStream('room-shared'))).map((before) => anonymize(before))
+    const rewrittenEvents = await anonymizeStream(store, 'room-shared')
+    expect(await other.rewrite!(staleReplacements)).toBe(false)
+    expect(await collect(other.readStream('room-shared'))).toEqual(rewrittenEvents)
   })
 
   it('reports a rewrite only to subscribers that have already received the original events', async () => {
     const { store, other } = await start()
-    const batches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {
-      const found: LogBatch[] = []
+    const readBatches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {
+      const batches: LogBatch[] = []
       for await (const batch of other.follow({ after, prefixes: ['room-'] })) {
-        found.push(batch)
+        batches.push(batch)
         if (batch.position >= upTo) {
-          return found
+          return batches
         }
       }
-      return found
+      return batches
     }
     const head = await store.head()
-    const old = await collect(store.readStream('room-ann'))
-    const following = batches(head, head + 1n)
-    const now = await anonymizeStream(store, 'room-ann')
-    const change = { streams: ['room-ann', 'room-nobody'], ids: old.map(({ id }, index) => [id, now[index]!.id]) }
+    const originalEvents = await collect(store.readStream('room-ann'))
+    const following = readBatches(head, head + 1n)
+    const rewrittenEvents = await anonymizeStream(store, 'room-ann')
+    const change = { streams: ['room-ann', 'room-nobody'], ids: originalEvents.map(({ id }, index) => [id, rewrittenEvents[index]!.id]) }
     expect((await following).map(({ events, rewritten }) => [events, rewritten])).toEqual([[[], change]])
-    expect((await batches(head, head + 1n)).map(({ rewritten }) => rewritten)).toEqual([change])
-    const whole = await batches(-1n, await store.head())
-    expect(whole.flatMap(({ events }) => events).slice(0, 4)).toEqual(now)
-    expect(whole.every(({ rewritten }) => rewritten === undefined)).toBe(true)
+    expect((await readBatches(head, head + 1n)).map(({ rewritten }) => rewritten)).toEqual([change])
+    const allBatches = await readBatches(-1n, await store.head())
+    expect(allBatches.flatMap(({ events }) => events).slice(0, 4)).toEqual(rewrittenEvents)
+    expect(allBatches.every(({ rewritten }) => rewritten === undefined)).toBe(true)
   })
 })

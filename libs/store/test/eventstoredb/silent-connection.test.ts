@@ -8,20 +8,20 @@ const { start, store: openStore } = useEsdbDoubles()
 /** Starts a TCP proxy that can silently discard all traffic on its open connections, as a lost route or a broken proxy does. */
 const startProxyTo = async (port: number) => {
   const pairs = new Set<readonly [Socket, Socket]>()
-  const relay = createServer((near) => {
-    const far = connect(port, '127.0.0.1')
-    const pair = [near, far] as const
+  const relay = createServer((clientSocket) => {
+    const serverSocket = connect(port, '127.0.0.1')
+    const pair = [clientSocket, serverSocket] as const
     pairs.add(pair)
-    for (const end of pair) {
-      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), pairs.delete(pair)))
+    for (const socket of pair) {
+      socket.on('error', () => undefined).on('close', () => (clientSocket.destroy(), serverSocket.destroy(), pairs.delete(pair)))
     }
-    near.pipe(far).pipe(near)
+    clientSocket.pipe(serverSocket).pipe(clientSocket)
   })
   await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
     for (const pair of pairs) {
-      for (const end of pair) {
-        end.destroy()
+      for (const socket of pair) {
+        socket.destroy()
       }
     }
     relay.close()
@@ -30,8 +30,8 @@ const startProxyTo = async (port: number) => {
     port: (relay.address() as AddressInfo).port,
     fallSilent: () => {
       for (const pair of pairs) {
-        for (const end of pair) {
-          end.unpipe().resume()
+        for (const socket of pair) {
+          socket.unpipe().resume()
         }
       }
     },
@@ -42,13 +42,13 @@ it('reconnects writers and subscribers without losing or duplicating events when
   const double = await start()
   const proxy = await startProxyTo(double.port)
   const store = await openStore({ url: `esdb://127.0.0.1:${proxy.port}?tls=false&keepAliveInterval=1000&keepAliveTimeout=1000` })
-  const seen: unknown[] = []
+  const receivedNumbers: unknown[] = []
   const following = (async () => {
     for await (const item of flattenBatches(store.follow())) {
       if (!isCaughtUp(item)) {
-        seen.push(item.data['n'])
+        receivedNumbers.push(item.data['n'])
       }
-      if (seen.length === 3) {
+      if (receivedNumbers.length === 3) {
         return
       }
     }
@@ -59,6 +59,6 @@ it('reconnects writers and subscribers without losing or duplicating events when
   proxy.fallSilent()
   await expectWithin('an append over a new connection', appendOk(store, 'room-1', [numberedEvent(2)], 'any'))
   await expectWithin('all events at the follower', following)
-  expect(seen).toEqual([0, 1, 2])
+  expect(receivedNumbers).toEqual([0, 1, 2])
   expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1, 2])
 })

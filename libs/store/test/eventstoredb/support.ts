@@ -5,21 +5,21 @@ import { openEsdbStoreWithoutProjections, type EsdbEventStoreOptions } from '../
 
 /** Starts protocol doubles and opens stores on them. All of them are closed after each test. */
 export const useEsdbDoubles = () => {
-  const open: { close(): Promise<void> }[] = []
+  const resources: { close(): Promise<void> }[] = []
   afterEach(async () => {
-    for (const each of open.splice(0).toReversed()) {
-      await each.close()
+    for (const resource of resources.splice(0).toReversed()) {
+      await resource.close()
     }
   })
   return {
     async start(options?: DoubleOptions): Promise<Double> {
       const double = await startDouble(options)
-      open.push(double)
+      resources.push(double)
       return double
     },
     async store(double: { readonly url: string }, options: Partial<EsdbEventStoreOptions> = {}): Promise<EventStore> {
       const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, ...options })
-      open.push(store)
+      resources.push(store)
       return store
     },
   }

@@ -43,16 +43,16 @@ describe.each(esdbTestServers)('reading a log with permanently deleted streams o
     const { store, prefix, position } = await writeTombstones(count)
     await appendOk(store, `${prefix}kept`, [numberedEvent(1)])
     const numbers: unknown[] = []
-    const gone = new Set<string>()
+    const deletedStreams = new Set<string>()
     for await (const { events, deleted = [], caughtUp } of store.follow({ after: position, prefixes: [prefix] })) {
       numbers.push(...getEventNumbers(events))
       for (const stream of deleted) {
-        gone.add(stream)
+        deletedStreams.add(stream)
       }
       if (caughtUp) {
         break
       }
     }
-    expect({ numbers, gone: gone.size }).toEqual({ numbers: [1], gone: count })
+    expect({ numbers, gone: deletedStreams.size }).toEqual({ numbers: [1], gone: count })
   })
 })

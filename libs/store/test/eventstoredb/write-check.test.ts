@@ -15,7 +15,7 @@ describe('assertWritable on EventStoreDB', () => {
       expect(await store.head()).toBeTypeOf('bigint')
       await expect(store.assertWritable()).rejects.toThrow(StoreUnavailableError)
       double.faults.clear()
-      for (let times = 0; times < 3; times += 1) {
+      for (let attempt = 0; attempt < 3; attempt += 1) {
         await store.assertWritable()
       }
       expect(double.log.stream('writeCheck')).toHaveLength(1)

@@ -4,25 +4,25 @@ import { createEmbeddedProjections, type ProjectionDefinition, type Projections,
 import { createMemoryStore } from '../memory-store.js'
 
 /** Defines a projection that emits one entry per event to a stream for the event's room. */
-const counting = (more = ''): ProjectionDefinition => ({
+const defineCountingProjection = (extraSource = ''): ProjectionDefinition => ({
   name: 'room-count',
   version: 3,
   emits: true,
   source: `fromCategory('room').when({
-    Happened: function (s, e) { ${more} emit('roomCount' + e.streamId.slice(4), 'Counted', { revision: e.sequenceNumber }); },
+    Happened: function (s, e) { ${extraSource} emit('roomCount' + e.streamId.slice(4), 'Counted', { revision: e.sequenceNumber }); },
   });`,
 })
 
 let store: EventStore
-let read: number
+let readCount: number
 beforeEach(() => {
-  const memory = createMemoryStore()
-  read = 0
+  const memoryStore = createMemoryStore()
+  readCount = 0
   store = {
-    ...memory,
+    ...memoryStore,
     readStream: async function* (...args) {
-      for await (const event of memory.readStream(...args)) {
-        read += 1
+      for await (const event of memoryStore.readStream(...args)) {
+        readCount += 1
         yield event
       }
     },
@@ -36,59 +36,61 @@ const appendEvents = async (count: number, stream = 'room-1', metadata: JsonObje
     }
   }
 }
-const entries = (projections: Projections, stream = 'roomCount-1', options?: ReadEmittedOptions) =>
+const readEntries = (projections: Projections, stream = 'roomCount-1', options?: ReadEmittedOptions) =>
   Array.fromAsync(projections.readEmitted(stream, options))
-const revisions = async (...args: Parameters<typeof entries>) => (await entries(...args)).map(({ revision }) => revision)
+const readRevisions = async (...args: Parameters<typeof readEntries>) => (await readEntries(...args)).map(({ revision }) => revision)
 
 describe('the embedded projection engine', () => {
   it('projects only the events that it is given, without reading the stream', async () => {
-    const projections = createEmbeddedProjections(store, [counting()])
+    const projections = createEmbeddedProjections(store, [defineCountingProjection()])
     await appendEvents(3)
     const events = await Array.fromAsync(store.readStream('room-1', { from: 2 }))
-    read = 0
+    readCount = 0
     expect(await projections.readEmittedFor('roomCount-1', events)).toEqual([{ revision: 2 }, { revision: 4 }])
-    expect(read).toBe(0)
+    expect(readCount).toBe(0)
   })
 
   it('supports reading in both directions, from a revision, and with a limit', async () => {
-    const projections = createEmbeddedProjections(store, [counting()])
+    const projections = createEmbeddedProjections(store, [defineCountingProjection()])
     await appendEvents(700)
-    expect(await revisions(projections)).toEqual(Array.from({ length: 700 }, (_, index) => index))
-    expect(await revisions(projections, 'roomCount-1', { direction: 'backwards', limit: 2 })).toEqual([699, 698])
-    expect(await revisions(projections, 'roomCount-1', { from: 5, limit: 2 })).toEqual([5, 6])
-    expect(await revisions(projections, 'roomCount-1', { from: 5, limit: 2, direction: 'backwards' })).toEqual([5, 4])
-    expect(await revisions(projections, 'roomCount-2')).toEqual([])
-    expect(await revisions(projections, 'another-1')).toEqual([])
+    expect(await readRevisions(projections)).toEqual(Array.from({ length: 700 }, (_, index) => index))
+    expect(await readRevisions(projections, 'roomCount-1', { direction: 'backwards', limit: 2 })).toEqual([699, 698])
+    expect(await readRevisions(projections, 'roomCount-1', { from: 5, limit: 2 })).toEqual([5, 6])
+    expect(await readRevisions(projections, 'roomCount-1', { from: 5, limit: 2, direction: 'backwards' })).toEqual([5, 4])
+    expect(await readRevisions(projections, 'roomCount-2')).toEqual([])
+    expect(await readRevisions(projections, 'another-1')).toEqual([])
   })
 
   it('gives each entry a stable ID and a reference to its source event', async () => {
     await appendEvents(1, 'room-1', { $correlationId: 'c-1' })
-    const [first] = await entries(createEmbeddedProjections(store, [counting()]))
+    const [first] = await readEntries(createEmbeddedProjections(store, [defineCountingProjection()]))
     const [cause] = await Array.fromAsync(store.readStream('room-1'))
     expect(first).toMatchObject({ type: 'Counted', metadata: { $causedBy: cause!.id, $correlationId: 'c-1' } })
-    const [again] = await entries(createEmbeddedProjections(store, [counting()]))
-    expect(again!.id).toBe(first!.id)
-    expect(again!.id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-5/)
+    const [repeatedEntry] = await readEntries(createEmbeddedProjections(store, [defineCountingProjection()]))
+    expect(repeatedEntry!.id).toBe(first!.id)
+    expect(repeatedEntry!.id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-5/)
   })
 
   it('reports which event made a handler throw, and retries on the next read', async () => {
-    const projections = createEmbeddedProjections(store, [counting(`if (e.sequenceNumber === 2) throw new Error('cannot count that');`)])
+    const projections = createEmbeddedProjections(store, [
+      defineCountingProjection(`if (e.sequenceNumber === 2) throw new Error('cannot count that');`),
+    ])
     await appendEvents(1)
-    expect(await revisions(projections)).toEqual([0])
+    expect(await readRevisions(projections)).toEqual([0])
     await appendEvents(1)
-    for (let tries = 0; tries < 2; tries += 1) {
-      await expect(entries(projections)).rejects.toThrow(/cannot count that.*2@room-1/)
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      await expect(readEntries(projections)).rejects.toThrow(/cannot count that.*2@room-1/)
     }
   })
 
   it('rebuilds a projection on request, rejects unknown projection names, and always reports no lag', async () => {
-    const projections = createEmbeddedProjections(store, [counting()])
+    const projections = createEmbeddedProjections(store, [defineCountingProjection()])
     await appendEvents(2)
-    await entries(projections)
+    await readEntries(projections)
     await projections.rebuild('room-count')
-    expect(await revisions(projections)).toEqual([0, 1])
-    for (const ask of [projections.rebuild, projections.enable]) {
-      await expect(ask('nobody')).rejects.toThrow('nobody')
+    expect(await readRevisions(projections)).toEqual([0, 1])
+    for (const method of [projections.rebuild, projections.enable]) {
+      await expect(method('nobody')).rejects.toThrow('nobody')
     }
     const head = await store.head()
     expect(await projections.status()).toMatchObject([
@@ -98,9 +100,11 @@ describe('the embedded projection engine', () => {
 
   it('retries a projection that timed out only because it was waiting for the CPU', async () => {
     // This blocks the thread without using CPU time.
-    const still = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
+    const sleepSource = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
     await appendEvents(1)
-    const projections = createEmbeddedProjections(store, [counting(`if (!globalThis.slept) { globalThis.slept = true; ${still} }`)])
-    expect(await revisions(projections)).toEqual([0])
+    const projections = createEmbeddedProjections(store, [
+      defineCountingProjection(`if (!globalThis.slept) { globalThis.slept = true; ${sleepSource} }`),
+    ])
+    expect(await readRevisions(projections)).toEqual([0])
   })
 })

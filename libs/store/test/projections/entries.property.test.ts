@@ -8,45 +8,45 @@ import { createHistoryFact } from './history.js'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
-const stored = ({ id, type, data, metadata }: RecordedFact): ProjectionInputEvent => ({
+const toStoredEvent = ({ id, type, data, metadata }: RecordedFact): ProjectionInputEvent => ({
   id,
   type,
   ...(JSON.parse(JSON.stringify({ data, metadata })) as Pick<ProjectionInputEvent, 'data' | 'metadata'>),
 })
-const textOf = (name: string): string => projectionDefinitions.find((definition) => definition.name === name)!.source
+const getProjectionSource = (name: string): string => projectionDefinitions.find((definition) => definition.name === name)!.source
 
 describe.each([
   ['room-history', 'roomHistory', 'RoomHistoryEntry', historyFact],
   ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
-] as const)('the %s projection', (name, category, type, entryOf) => {
+] as const)('the %s projection', (name, category, type, toEntry) => {
   it("emits one entry per room event, in order, to the room's output stream", () => {
     fc.assert(
       fc.property(arbitraryLedgers, (facts) => {
-        const run = createProjectionRunner(textOf(name))
-        run.feed(...facts.map(stored))
-        const expected = facts.map((one) => JSON.parse(JSON.stringify({ stream: `${category}-1`, type, data: entryOf(one) })) as object)
-        expect(run.emitted).toEqual(expected)
+        const runner = createProjectionRunner(getProjectionSource(name))
+        runner.feed(...facts.map(toStoredEvent))
+        const expected = facts.map((fact) => JSON.parse(JSON.stringify({ stream: `${category}-1`, type, data: toEntry(fact) })) as object)
+        expect(runner.emitted).toEqual(expected)
       }),
       { numRuns: casesOf(300) },
     )
   })
 
   it('emits no entries for events that only record a command request or its outcome', () => {
-    const run = createProjectionRunner(textOf(name))
-    run.feed(
+    const runner = createProjectionRunner(getProjectionSource(name))
+    runner.feed(
       createHistoryFact(1, 'RoomUpdateRequested'),
       createHistoryFact(2, 'RequestAccepted'),
       createHistoryFact(3, 'RequestRejected'),
       createHistoryFact(4, 'RequestUnresolved'),
     )
-    expect(run.emitted).toEqual([])
+    expect(runner.emitted).toEqual([])
   })
 
   it('copies the metadata of the source event to the emitted entry', () => {
-    const more = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
-    const run = createProjectionRunner(textOf(name))
-    run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))
-    expect(run.emitted[0]!.data).toMatchObject({ ...more, from: 'ann', actor: { kind: 'account', id: 'ann' } })
+    const metadata = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
+    const runner = createProjectionRunner(getProjectionSource(name))
+    runner.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, metadata))
+    expect(runner.emitted[0]!.data).toMatchObject({ ...metadata, from: 'ann', actor: { kind: 'account', id: 'ann' } })
   })
 })
 
@@ -56,9 +56,9 @@ it('emits room history entries whose values match getReportedValues for each fac
   fc.assert(
     fc.property(arbitraryLedgers, (ledger) => {
       const facts = [...ledger, ...unusualFacts]
-      const run = createProjectionRunner(textOf('room-history'))
-      run.feed(...facts.map(stored))
-      expect(run.emitted.map(({ data }) => (data as { values: unknown }).values)).toEqual(facts.map(getReportedValues))
+      const runner = createProjectionRunner(getProjectionSource('room-history'))
+      runner.feed(...facts.map(toStoredEvent))
+      expect(runner.emitted.map(({ data }) => (data as { values: unknown }).values)).toEqual(facts.map(getReportedValues))
     }),
     { numRuns: casesOf(100) },
   )

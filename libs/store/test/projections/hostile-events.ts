@@ -8,19 +8,19 @@ export interface HostileCase {
   readonly events: readonly ProjectionInputEvent[]
 }
 
-const controls = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).join('')
+const controlCharacters = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).join('')
 /** Literal backslashes followed by letters, which look like JSON escape sequences but are not. */
 const lookalikes = '\\n \\u000a \\\\u0000 \\\\\\n \\" \\\\" \\u2028 %0A %25 \\'
-const marks = '\uffff \uffffn \uffffu000a \uffffffff \uffffx \ufffe \ufffd'
+const markerCharacters = '\uffff \uffffn \uffffu000a \uffffffff \uffffx \ufffe \ufffd'
 export const problematicCharacters: Readonly<Record<string, string>> = {
   'a line feed': '\n',
   'a NUL': '\0',
-  'all control characters': `a${controls}b\u007f\u0085`,
+  'all control characters': `a${controlCharacters}b\u007f\u0085`,
   'line and paragraph separators': 'a\u2028b\u2029c',
   'strings that look like escape sequences': lookalikes,
   'real escape sequences next to lookalikes': `\n\\n\0\\u0000\\\n\\\\\0"\n"\t\\`,
-  'the internal marker character U+FFFF': marks,
-  'all problematic characters together': `${controls}${lookalikes}\u2028${marks}\n${lookalikes}${marks}\0`,
+  'the internal marker character U+FFFF': markerCharacters,
+  'all problematic characters together': `${controlCharacters}${lookalikes}\u2028${markerCharacters}\n${lookalikes}${markerCharacters}\0`,
   'half surrogate pairs': 'a\ud83d b\ude00 \ude00\ud83d',
   'emoji and characters outside the BMP': '😀👩‍👩‍👧‍👦𝒳\u{10ffff}\ue000\u202e\u200d\ufeff',
   'an empty string': '',
@@ -28,7 +28,7 @@ export const problematicCharacters: Readonly<Record<string, string>> = {
 }
 
 /** Names that have a special meaning to JavaScript or to the projections' own encoding of field names. */
-const reserved = [
+const reservedNames = [
   '__proto__',
   'constructor',
   'toString',
@@ -49,16 +49,16 @@ const reserved = [
   '$init',
   'u0000',
 ]
-const object = (pairs: readonly (readonly [string, string])[]): JsonObject => Object.fromEntries(pairs)
-const evidence = (body: string): JsonObject => ({ callback: { command: 'c', body } })
+const toJsonObject = (pairs: readonly (readonly [string, string])[]): JsonObject => Object.fromEntries(pairs)
+const createEvidence = (body: string): JsonObject => ({ callback: { command: 'c', body } })
 
 /** Builds a room's events so that `text` appears repeatedly in every name and value that a remote user controls. */
-const lifeWith = (text: string): ProjectionInputEvent[] => {
-  const actor = { actor: { kind: 'account', id: text }, ...evidence(JSON.stringify({ [text]: text }, null, 2)) }
-  const asked = { requestedBy: { kind: 'apiKey', id: 'k', onBehalfOf: text }, reason: text }
+const createLifeWithText = (text: string): ProjectionInputEvent[] => {
+  const actor = { actor: { kind: 'account', id: text }, ...createEvidence(JSON.stringify({ [text]: text }, null, 2)) }
+  const requestFields = { requestedBy: { kind: 'apiKey', id: 'k', onBehalfOf: text }, reason: text }
   return [
-    createHistoryFact(1, 'RoomCreationRequested', { operationId: 'op-1', parameters: {}, ...asked }),
-    createHistoryFact(2, 'OwnerChangeRequested', { operationId: 'op-2', parameters: { newOwner: text }, ...asked }),
+    createHistoryFact(1, 'RoomCreationRequested', { operationId: 'op-1', parameters: {}, ...requestFields }),
+    createHistoryFact(2, 'OwnerChangeRequested', { operationId: 'op-2', parameters: { newOwner: text }, ...requestFields }),
     createHistoryFact(10, 'RoomCreated', { owner: text, info: { roomName: text, notice: text } }, { operationId: 'op-1', ...actor }),
     createHistoryFact(20, 'RoomMetadataSet', { entries: { [text]: text, plain: text, [`${text}!`]: 'x' } }, actor),
     createHistoryFact(21, 'RoomMetadataSet', { entries: { [text]: 'after', plain: 'after' } }),
@@ -77,20 +77,20 @@ const lifeWith = (text: string): ProjectionInputEvent[] => {
   ]
 }
 
-const many = (count: number, prefix: string): string[] => Array.from({ length: count }, (_, i) => `${prefix}${i}`)
-const nested = (depth: number): JsonObject => JSON.parse(`${'{"a":['.repeat(depth)}1${']}'.repeat(depth)}`) as JsonObject
+const createNames = (count: number, prefix: string): string[] => Array.from({ length: count }, (_, i) => `${prefix}${i}`)
+const createNestedJson = (depth: number): JsonObject => JSON.parse(`${'{"a":['.repeat(depth)}1${']}'.repeat(depth)}`) as JsonObject
 
 export const hostileCases: readonly HostileCase[] = [
-  ...Object.entries(problematicCharacters).map(([what, text]) => ({ what, events: lifeWith(text) })),
-  ...reserved.map((name) => ({ what: `the name ${JSON.stringify(name)}`, events: lifeWith(name) })),
+  ...Object.entries(problematicCharacters).map(([what, text]) => ({ what, events: createLifeWithText(text) })),
+  ...reservedNames.map((name) => ({ what: `the name ${JSON.stringify(name)}`, events: createLifeWithText(name) })),
   {
     what: 'reserved names all together',
     events: [
       createdFact(1),
-      createHistoryFact(2, 'RoomMetadataSet', { entries: object(reserved.map((name) => [name, name])) }),
-      createHistoryFact(3, 'RoomAdminsChanged', { change: 'add', admins: reserved.filter((name) => name !== '') }),
-      createHistoryFact(4, 'RoomMetadataSet', { entries: object(reserved.toReversed().map((name) => [name, 'again'])) }),
-      createHistoryFact(5, 'RoomMetadataDeleted', { keys: reserved }),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: toJsonObject(reservedNames.map((name) => [name, name])) }),
+      createHistoryFact(3, 'RoomAdminsChanged', { change: 'add', admins: reservedNames.filter((name) => name !== '') }),
+      createHistoryFact(4, 'RoomMetadataSet', { entries: toJsonObject(reservedNames.toReversed().map((name) => [name, 'again'])) }),
+      createHistoryFact(5, 'RoomMetadataDeleted', { keys: reservedNames }),
     ],
   },
   {
@@ -103,15 +103,20 @@ export const hostileCases: readonly HostileCase[] = [
   {
     what: 'deeply nested JSON in unknown fields',
     events: [
-      createHistoryFact(1, 'RoomCreated', { owner: 'ann', info: {}, unknown: nested(30) }, { unknown: nested(30) }),
-      createHistoryFact(2, 'RoomUpdated', { info: { roomName: 'B' } }, evidence(JSON.stringify(nested(1000)))),
+      createHistoryFact(1, 'RoomCreated', { owner: 'ann', info: {}, unknown: createNestedJson(30) }, { unknown: createNestedJson(30) }),
+      createHistoryFact(2, 'RoomUpdated', { info: { roomName: 'B' } }, createEvidence(JSON.stringify(createNestedJson(1000)))),
     ],
   },
   {
     what: 'very long values',
     events: [
       createdFact(1, { notice: 'n'.repeat(250_000) }),
-      createHistoryFact(2, 'RoomUpdated', { info: { notice: '\\"\n\0\u2028'.repeat(8_000) } }, evidence('{\n"a":"\\n"\n}'.repeat(20_000))),
+      createHistoryFact(
+        2,
+        'RoomUpdated',
+        { info: { notice: '\\"\n\0\u2028'.repeat(8_000) } },
+        createEvidence('{\n"a":"\\n"\n}'.repeat(20_000)),
+      ),
       createHistoryFact(3, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: 'v' } }),
       createHistoryFact(4, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: '\0'.repeat(20_000) } }),
       renamedFact(5, 'end'),
@@ -121,10 +126,10 @@ export const hostileCases: readonly HostileCase[] = [
     what: '10,000 keys in one callback',
     events: [
       createdFact(1, { roomName: 'A' }),
-      createHistoryFact(2, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'v'])) }),
-      createHistoryFact(3, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'w'])) }),
-      createHistoryFact(4, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
-      createHistoryFact(1, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: toJsonObject(createNames(10_000, 'k').map((key) => [key, 'v'])) }),
+      createHistoryFact(3, 'RoomMetadataSet', { entries: toJsonObject(createNames(10_000, 'k').map((key) => [key, 'w'])) }),
+      createHistoryFact(4, 'RoomMetadataDeleted', { keys: createNames(10_000, 'k') }),
+      createHistoryFact(1, 'RoomMetadataDeleted', { keys: createNames(10_000, 'k') }),
       createHistoryFact(5, 'RoomUpdated', { info: { roomName: 'B' } }),
     ],
   },
@@ -132,8 +137,8 @@ export const hostileCases: readonly HostileCase[] = [
     what: '10,000 keys with control characters in one callback',
     events: [
       createdFact(1, { roomName: 'A' }),
-      createHistoryFact(2, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\0'])) }),
-      createHistoryFact(3, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\t'])) }),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: toJsonObject(createNames(10_000, '\n').map((key) => [key, '\0'])) }),
+      createHistoryFact(3, 'RoomMetadataSet', { entries: toJsonObject(createNames(10_000, '\n').map((key) => [key, '\t'])) }),
       renamedFact(5, 'B'),
     ],
   },
@@ -141,9 +146,9 @@ export const hostileCases: readonly HostileCase[] = [
     what: '10,000 admins in one callback',
     events: [
       createdFact(1, { roomName: 'A' }),
-      createHistoryFact(5, 'RoomAdminsChanged', { change: 'add', admins: many(10_000, 'a') }),
-      createHistoryFact(3, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
-      createHistoryFact(7, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
+      createHistoryFact(5, 'RoomAdminsChanged', { change: 'add', admins: createNames(10_000, 'a') }),
+      createHistoryFact(3, 'RoomAdminsChanged', { change: 'delete', admins: createNames(10_000, 'a') }),
+      createHistoryFact(7, 'RoomAdminsChanged', { change: 'delete', admins: createNames(10_000, 'a') }),
       renamedFact(8, 'B'),
     ],
   },

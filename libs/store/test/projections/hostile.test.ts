@@ -5,23 +5,23 @@ import { createdFact, createHistoryFact, projectHistory } from './history.js'
 import { createProjectionRunner } from './projection-runner.js'
 
 describe('the embedded projection engine with malicious event content', () => {
-  it.each(hostileCases.map(({ what, events }) => [what, events] as const))(
+  it.each(hostileCases.map(({ what: description, events }) => [description, events] as const))(
     'emits the same entries for %s even if the projection is restarted after each event',
     (_, events) => {
       for (const { source } of projectionDefinitions) {
-        const [warm, cold] = [createProjectionRunner(source), createProjectionRunner(source)]
-        const numbered = events.map((event, index) => ({ ...event, id: `id-${index}` }))
-        warm.feed(...numbered)
-        for (const event of numbered) {
-          cold.feed(event)
-          cold.restart()
+        const [continuousRunner, restartedRunner] = [createProjectionRunner(source), createProjectionRunner(source)]
+        const numberedEvents = events.map((event, index) => ({ ...event, id: `id-${index}` }))
+        continuousRunner.feed(...numberedEvents)
+        for (const event of numberedEvents) {
+          restartedRunner.feed(event)
+          restartedRunner.restart()
         }
-        expect(cold.emitted).toEqual(warm.emitted)
+        expect(restartedRunner.emitted).toEqual(continuousRunner.emitted)
       }
     },
   )
 
-  it.each(Object.entries(problematicCharacters).filter(([what]) => what !== 'half surrogate pairs'))(
+  it.each(Object.entries(problematicCharacters).filter(([description]) => description !== 'half surrogate pairs'))(
     'preserves %s in keys, values, and account names',
     (_, text) => {
       const { entries } = projectHistory(

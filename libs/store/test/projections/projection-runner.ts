@@ -25,14 +25,14 @@ export const createEventNumberer = (): ((event: ProjectionInputEvent) => Recorde
 /** Runs a projection's source without a store, and collects the events that it emits. */
 export const createProjectionRunner = (source: string, name = 'p') => {
   const compile = () => compileProjection({ name, version: 1, emits: true, source })
-  const record = createEventNumberer()
+  const numberEvent = createEventNumberer()
   const emitted: { readonly stream: string; readonly type: string; readonly data: Json }[] = []
   let { run, types } = compile()
   return {
     emitted,
     feed: (...events: readonly ProjectionInputEvent[]): void => {
-      const wanted = events.map(record).filter((event) => types.has(event.type))
-      for (const { stream, type, data } of run(wanted)) {
+      const handledEvents = events.map(numberEvent).filter((event) => types.has(event.type))
+      for (const { stream, type, data } of run(handledEvents)) {
         emitted.push({ stream, type, data: JSON.parse(data) as Json })
       }
     },

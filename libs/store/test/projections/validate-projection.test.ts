@@ -2,7 +2,7 @@ import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
 import { validateProjection, projectionDefinitions } from '#store/projections'
 
-const validating = (source: string) => () => validateProjection({ name: 'p', version: 1, emits: true, source })
+const createValidationCall = (source: string) => () => validateProjection({ name: 'p', version: 1, emits: true, source })
 
 describe('validateProjection', () => {
   it('accepts the built-in projections, and reports that they handle room events', () => {
@@ -22,14 +22,14 @@ describe('validateProjection', () => {
     ['keeps state', "fromCategory('a').when({ $init: () => ({}), A: () => {} })", /Projection p: .*\$init is not supported/],
     ['reads two categories', "fromCategory('a', 'b').when({ A: () => {} })", /Projection p: .*one category/],
   ])('rejects a projection that %s, and names it in the error', (_, source, message) => {
-    expect(validating(source)).toThrow(message)
+    expect(createValidationCall(source)).toThrow(message)
   })
 })
 
 /** Lists the features in `source` that EventStoreDB 22.10 is known to lack, or that are too new to rely on there. */
 const findUnsupportedFeatures = (source: string): string[] => {
-  const found: string[] = []
-  const missing = new Set([
+  const features: string[] = []
+  const unsupportedMethods = new Set([
     'replaceAll',
     'matchAll',
     'structuredClone',
@@ -43,33 +43,33 @@ const findUnsupportedFeatures = (source: string): string[] => {
   ])
   const visit = (node: ts.Node): void => {
     if (ts.isClassLike(node)) {
-      found.push('class')
+      features.push('class')
     }
     if (ts.isNewExpression(node) && node.expression.getText() !== 'Error') {
-      found.push(`new ${node.expression.getText()}`)
+      features.push(`new ${node.expression.getText()}`)
     }
     if (ts.isRegularExpressionLiteral(node) && /\(\?<|\\p\{|\/[a-z]*[sdvy][a-z]*$/.test(node.text)) {
-      found.push(node.text)
+      features.push(node.text)
     }
-    if (ts.isPropertyAccessExpression(node) && missing.has(node.name.text)) {
-      found.push(node.name.text)
+    if (ts.isPropertyAccessExpression(node) && unsupportedMethods.has(node.name.text)) {
+      features.push(node.name.text)
     }
     if (ts.isPrivateIdentifier(node) || ts.isAwaitExpression(node) || ts.isYieldExpression(node)) {
-      found.push(ts.SyntaxKind[node.kind])
+      features.push(ts.SyntaxKind[node.kind])
     }
     if (ts.isBinaryExpression(node) && /^(\?\?|\|\||&&)=$/.test(node.operatorToken.getText())) {
-      found.push(node.operatorToken.getText())
+      features.push(node.operatorToken.getText())
     }
     if (ts.isIdentifier(node) && ['Date', 'Promise', 'Intl', 'Symbol', 'Proxy', 'WeakRef', 'eval'].includes(node.text)) {
-      found.push(node.text)
+      features.push(node.text)
     }
     if (ts.isCallExpression(node) && node.getText().startsWith('Math.random')) {
-      found.push('Math.random')
+      features.push('Math.random')
     }
     ts.forEachChild(node, visit)
   }
   visit(ts.createSourceFile('p.js', source, ts.ScriptTarget.Latest, true))
-  return found
+  return features
 }
 
 describe('the check for JavaScript compatibility with EventStoreDB 22.10', () => {

@@ -7,15 +7,15 @@ import { expect, it } from 'vitest'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
-const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
+const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
 /** Starts a process that appends to the file until it is killed. Resolves once its first appends have been acknowledged. */
 const startAppending = async (path: string) => {
   const child = spawn(process.execPath, [
     '--conditions=source',
     '--import',
-    here('../../../../test/support/run-typescript.mjs'),
-    here('appending-child.ts'),
+    resolvePath('../../../../test/support/run-typescript.mjs'),
+    resolvePath('appending-child.ts'),
     path,
   ])
   let stdout = ''
@@ -37,27 +37,27 @@ const startAppending = async (path: string) => {
 
 it('keeps every acknowledged event exactly once when the process is killed', async () => {
   const path = join(createDirectoryForTest(), 'store.db')
-  const acknowledged: string[] = []
+  const acknowledgedIds: string[] = []
   for (let round = 0; round < 5; round += 1) {
     const kill = await startAppending(path)
     await pause(Math.random() * 150)
     const ids = await kill()
     expect(ids.length).toBeGreaterThan(0)
-    acknowledged.push(...ids)
+    acknowledgedIds.push(...ids)
 
     const store = await openSqliteEventStore(path)
-    const found: string[] = []
+    const storedIds: string[] = []
     const revisions = new Map<string, number>()
     for await (const { id, stream, revision, position } of store.readAll()) {
-      found.push(id)
-      expect(position).toBe(BigInt(found.length))
+      storedIds.push(id)
+      expect(position).toBe(BigInt(storedIds.length))
       expect(revision).toBe((revisions.get(stream) ?? -1) + 1)
       revisions.set(stream, revision)
     }
     await store.close()
-    const once = new Set(found)
-    expect(once.size).toBe(found.length)
-    expect(acknowledged.filter((id) => !once.has(id))).toEqual([])
+    const uniqueIds = new Set(storedIds)
+    expect(uniqueIds.size).toBe(storedIds.length)
+    expect(acknowledgedIds.filter((id) => !uniqueIds.has(id))).toEqual([])
   }
 })
 

@@ -75,15 +75,15 @@ describe('the store, when its database file is deleted or moved while open', () 
     'can be recovered from the running process with the documented commands, even if all its files were deleted',
     async () => {
       const { directory, path, store } = await openForTest()
-      for (const end of ['', '-wal', '-shm', '-head', '-lock']) {
-        rmSync(`${path}${end}`)
+      for (const suffix of ['', '-wal', '-shm', '-head', '-lock']) {
+        rmSync(`${path}${suffix}`)
       }
       const page = readFileSync('docs/how-to/repair-a-damaged-store.md', 'utf8')
       const commands = /```sh\n( *mkdir rescued.*?)```/s.exec(page)![1]!
       execFileSync('sh', ['-c', commands.replace('PID', String(process.pid)).replaceAll('room-ledger.db', 'store.db')], { cwd: directory })
-      const rescued = await openSqliteEventStore(join(directory, 'rescued', 'store.db'))
-      onTestFinished(() => rescued.close())
-      expect((await collect(rescued.readAll())).map(({ data }) => data['n'])).toEqual([1])
+      const rescuedStore = await openSqliteEventStore(join(directory, 'rescued', 'store.db'))
+      onTestFinished(() => rescuedStore.close())
+      expect((await collect(rescuedStore.readAll())).map(({ data }) => data['n'])).toEqual([1])
       await store.close()
     },
   )
@@ -92,9 +92,9 @@ describe('the store, when its database file is deleted or moved while open', () 
     const { path, store } = await openForTest()
     rmSync(`${path}-wal`)
     await store.close()
-    const again = await openSqliteEventStore(path)
-    onTestFinished(() => again.close())
-    expect((await collect(again.readAll())).map(({ data }) => data['n'])).toEqual([1])
+    const reopenedStore = await openSqliteEventStore(path)
+    onTestFinished(() => reopenedStore.close())
+    expect((await collect(reopenedStore.readAll())).map(({ data }) => data['n'])).toEqual([1])
   })
 })
 

@@ -15,17 +15,17 @@ const openForTest = async () => {
 }
 
 describe('the SQLite store', () => {
-  it('has one row per event, which an ordinary SQLite client can read while the store is open', async () => {
+  it('stores one row per event, which an ordinary SQLite client can read while the store is open', async () => {
     const { path, store } = await openForTest()
     const metadata = { occurredAt: '2026-03-26T17:29:16.000Z', recordedAt: '2026-03-26T17:29:17.123Z', source: 'callback' }
-    const moved = numberedEvent(0, { type: 'OwnerChanged', data: { roomId: 'räume/1', to: 'bob' }, metadata })
-    await appendOk(store, 'room-räume/1', [numberedEvent(), moved])
-    using tool = new DatabaseSync(path, { readOnly: true })
-    expect(tool.prepare('SELECT * FROM events WHERE position = 2').get()).toEqual({
+    const ownerChange = numberedEvent(0, { type: 'OwnerChanged', data: { roomId: 'räume/1', to: 'bob' }, metadata })
+    await appendOk(store, 'room-räume/1', [numberedEvent(), ownerChange])
+    using db = new DatabaseSync(path, { readOnly: true })
+    expect(db.prepare('SELECT * FROM events WHERE position = 2').get()).toEqual({
       position: 2,
       stream: 'room-räume/1',
       revision: 1,
-      id: moved.id,
+      id: ownerChange.id,
       type: 'OwnerChanged',
       occurred_at: '2026-03-26T17:29:16.000Z',
       recorded_at: '2026-03-26T17:29:17.123Z',
@@ -34,7 +34,7 @@ describe('the SQLite store', () => {
       checksum: expect.any(Number),
     })
     await appendOk(store, 'room-räume/1', [numberedEvent()])
-    expect(tool.prepare('SELECT count(*) AS n FROM events').get()).toEqual({ n: 3 })
+    expect(db.prepare('SELECT count(*) AS n FROM events').get()).toEqual({ n: 3 })
   })
 
   it('leaves only the database, head file, lock file, and shutdown marker after closing', async () => {
@@ -46,19 +46,19 @@ describe('the SQLite store', () => {
 
   it('assigns consecutive log positions, even across failed appends and a restart', async () => {
     const { path, store } = await openForTest()
-    const unwritable = numberedEvent(0, { data: { n: 1n } as never })
+    const unserializableEvent = numberedEvent(0, { data: { n: 1n } as never })
     await Promise.allSettled([
       store.append('room-1', numberedEvents(3), 'noStream'),
       store.append('room-1', numberedEvents(3), 'noStream'),
-      store.append('room-2', [unwritable], 'any'),
+      store.append('room-2', [unserializableEvent], 'any'),
       store.append('room-2', numberedEvents(2), 'any'),
     ])
     await store.close()
-    const again = await openSqliteEventStore(path)
-    onTestFinished(() => again.close())
-    await appendOk(again, 'room-3', [numberedEvent()])
+    const reopenedStore = await openSqliteEventStore(path)
+    onTestFinished(() => reopenedStore.close())
+    await appendOk(reopenedStore, 'room-3', [numberedEvent()])
     const positions: bigint[] = []
-    for await (const { position } of again.readAll()) {
+    for await (const { position } of reopenedStore.readAll()) {
       positions.push(position)
     }
     expect(positions).toEqual([1n, 2n, 3n, 4n, 5n, 6n])
@@ -69,8 +69,8 @@ describe('the SQLite store', () => {
     const appends = Promise.all([1, 2, 3].map((n) => store.append(`room-${n}`, [numberedEvent(n)], 'noStream')))
     await store.close()
     expect((await appends).every(({ ok }) => ok)).toBe(true)
-    const again = await openSqliteEventStore(path)
-    onTestFinished(() => again.close())
-    expect(await again.head()).toBe(3n)
+    const reopenedStore = await openSqliteEventStore(path)
+    onTestFinished(() => reopenedStore.close())
+    expect(await reopenedStore.head()).toBe(3n)
   })
 })

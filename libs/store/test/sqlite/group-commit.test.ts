@@ -16,18 +16,18 @@ const openForTest = async () => {
   onTestFinished(() => store.close())
   return { path, store, db: file.db }
 }
-const large = (n: number) => numberedEvent(n, { data: { n, filling: 'x'.repeat(100_000) } })
+const createLargeEvent = (n: number) => numberedEvent(n, { data: { n, filling: 'x'.repeat(100_000) } })
 
 describe('appends in the same event loop iteration', () => {
   it('succeed or fail independently', async () => {
     const { store, db } = await openForTest()
     db.exec(`CREATE TRIGGER poison BEFORE INSERT ON events WHEN new.type = 'Poison' BEGIN SELECT raise(ABORT, 'poisoned'); END`)
-    const same = numberedEvent(1)
+    const repeatedEvent = numberedEvent(1)
     const outcomes = await Promise.allSettled([
-      store.append('room-1', [same], 'noStream'),
+      store.append('room-1', [repeatedEvent], 'noStream'),
       store.append('room-1', [numberedEvent(2)], 'noStream'),
       store.append('room-1', [numberedEvent(3)], 0),
-      store.append('room-1', [same], 'noStream'),
+      store.append('room-1', [repeatedEvent], 'noStream'),
       store.append('room-2', [numberedEvent(4)], 'exists'),
       store.append('room-2', [numberedEvent(5), numberedEvent(5, { type: 'Poison' })], 'any'),
       store.append('room-2', [numberedEvent(6)], 'any'),
@@ -75,24 +75,27 @@ describe('the write queue', () => {
 
   it('limits the total size of queued appends, but accepts an append of any size when the queue is empty', async () => {
     const { store } = await openForTest()
-    const huge = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
-    const [first, second] = await Promise.allSettled([store.append('room-1', [huge()], 'any'), store.append('room-2', [huge()], 'any')])
+    const createHugeEvent = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
+    const [first, second] = await Promise.allSettled([
+      store.append('room-1', [createHugeEvent()], 'any'),
+      store.append('room-2', [createHugeEvent()], 'any'),
+    ])
     expect(first).toMatchObject({ status: 'fulfilled' })
     expect(second).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailableError) })
-    await appendOk(store, 'room-2', [huge()])
+    await appendOk(store, 'room-2', [createHugeEvent()])
   })
 })
 
 describe('the store, when the disk is full', () => {
   it('rejects the whole commit, keeps serving reads, and recovers once there is space', async () => {
     const { store, db } = await openForTest()
-    await appendOk(store, 'room-1', [large(0)], 'noStream')
-    const pages = Number(db.prepare('PRAGMA page_count').get()?.['page_count'])
-    db.exec(`PRAGMA max_page_count = ${pages + 5}`)
+    await appendOk(store, 'room-1', [createLargeEvent(0)], 'noStream')
+    const pageCount = Number(db.prepare('PRAGMA page_count').get()?.['page_count'])
+    db.exec(`PRAGMA max_page_count = ${pageCount + 5}`)
 
     const appends = [
       store.append('room-1', [numberedEvent(1)], 0),
-      store.append('room-2', [large(1)], 'noStream'),
+      store.append('room-2', [createLargeEvent(1)], 'noStream'),
       store.append('room-3', [numberedEvent(2)], 'any'),
     ]
     for (const outcome of await Promise.allSettled(appends)) {
@@ -103,42 +106,42 @@ describe('the store, when the disk is full', () => {
     expect(await store.append('room-1', [numberedEvent(3)], 0)).toMatchObject({ ok: true, revision: 1 })
 
     db.exec('PRAGMA max_page_count = 1000000')
-    expect(await store.append('room-2', [large(1)], 'noStream')).toMatchObject({ ok: true, position: 3n })
+    expect(await store.append('room-2', [createLargeEvent(1)], 'noStream')).toMatchObject({ ok: true, position: 3n })
   })
 
   it('does not deliver the events of a failed commit to subscribers', async () => {
     const { store, db } = await openForTest()
-    await appendOk(store, 'room-1', [large(0)])
+    await appendOk(store, 'room-1', [createLargeEvent(0)])
     db.exec(`PRAGMA max_page_count = ${Number(db.prepare('PRAGMA page_count').get()?.['page_count'])}`)
-    const seen: unknown[] = []
+    const receivedNumbers: unknown[] = []
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
         if ('caughtUp' in item) {
           continue
         }
-        seen.push(item.data['n'])
-        if (seen.length === 2) {
+        receivedNumbers.push(item.data['n'])
+        if (receivedNumbers.length === 2) {
           return
         }
       }
     })()
-    await expect(store.append('room-1', [large(1)], 'any')).rejects.toThrow(StoreUnavailableError)
+    await expect(store.append('room-1', [createLargeEvent(1)], 'any')).rejects.toThrow(StoreUnavailableError)
     db.exec('PRAGMA max_page_count = 1000000')
-    await appendOk(store, 'room-1', [large(2)])
+    await appendOk(store, 'room-1', [createLargeEvent(2)])
     await following
-    expect(seen).toEqual([0, 2])
+    expect(receivedNumbers).toEqual([0, 2])
   })
 })
 
 describe('the store, when another program holds the write lock', () => {
   it('throws StoreUnavailableError, and recovers once the lock is released', async () => {
     const { path, store } = await openForTest()
-    using other = new DatabaseSync(path)
-    other.exec('BEGIN IMMEDIATE')
+    using otherProgram = new DatabaseSync(path)
+    otherProgram.exec('BEGIN IMMEDIATE')
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
       new StoreUnavailableError('SQLite store: the file is locked by another program'),
     )
-    other.exec('ROLLBACK')
+    otherProgram.exec('ROLLBACK')
     expect(await store.append('room-1', [numberedEvent()], 'any')).toMatchObject({ ok: true, revision: 0 })
   })
 })

@@ -21,7 +21,7 @@ describe('replacing the database file while other threads use it', () => {
     file.db.prepare('VACUUM INTO ?').run(copy)
     const onChecked = vi.fn<(corruption: string | undefined) => void>()
     void file.corruption.then(onChecked)
-    // The timer that starts the integrity check was created before this one, so it fires first.
+    // The timer that starts the integrity check was created before the timer of `pause`, so the check starts first.
     do {
       await pause(0)
     } while (!file.replaceWith(copy))
@@ -30,8 +30,8 @@ describe('replacing the database file while other threads use it', () => {
 
   it('makes the integrity check throw an error rather than report corruption if the file is locked or missing', async () => {
     const path = await createFilledStore()
-    using holder = new DatabaseSync(path)
-    holder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
+    using lockHolder = new DatabaseSync(path)
+    lockHolder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
     expect(() => checkIntegrity({ path })).toThrow('locked')
     expect(() => checkIntegrity({ path: `${path}-away` })).toThrow('unable to open')
   })

@@ -12,11 +12,11 @@ if (isMainThread) {
   const file = await openStoreFile(path, { maxInlineBytes: Infinity, waitMs: 600_000 })
   const reader = new Worker(new URL(import.meta.url), { workerData: path })
   await once(reader, 'message')
-  for (let replaced = 0; replaced < 300; await turn()) {
+  for (let replacementCount = 0; replacementCount < 300; await turn()) {
     rmSync(copy, { force: true })
     file.db.prepare('VACUUM INTO ?').run(copy)
     if (file.replaceWith(copy)) {
-      replaced += 1
+      replacementCount += 1
     }
   }
   await reader.terminate()

@@ -14,61 +14,61 @@ const openForTest = async () => {
 }
 
 /** Lists the files in the store's directory that contain a string. */
-const filesWith = (path: string, text: string): readonly string[] =>
+const listFilesContaining = (path: string, text: string): readonly string[] =>
   readdirSync(dirname(path)).filter((name) => readFileSync(join(dirname(path), name)).includes(text))
 
-const name = 'xyzzy'
+const accountName = 'xyzzy'
 const anonymize = (before: RecordedEvent): EventReplacement => ({
   before,
-  after: { ...before, id: crypto.randomUUID(), stream: before.stream.replace(name, 'nobody'), data: { who: 'nobody' } },
+  after: { ...before, id: crypto.randomUUID(), stream: before.stream.replace(accountName, 'nobody'), data: { who: 'nobody' } },
 })
 
-const fill = async (store: EventStore, rooms: number, each: number): Promise<readonly RecordedEvent[]> => {
-  for (let n = 0; n < each; n += 1) {
+const fillStore = async (store: EventStore, roomCount: number, eventsPerRoom: number): Promise<readonly RecordedEvent[]> => {
+  for (let n = 0; n < eventsPerRoom; n += 1) {
     await Promise.all(
-      Array.from({ length: rooms }, (_, room) =>
+      Array.from({ length: roomCount }, (_, room) =>
         store.append(
-          room % 3 === 0 ? `room-${name}${room}` : `room-${room}`,
-          [numberedEvent(n, { data: { who: name, x: 'x'.repeat(n % 700) } })],
+          room % 3 === 0 ? `room-${accountName}${room}` : `room-${room}`,
+          [numberedEvent(n, { data: { who: accountName, x: 'x'.repeat(n % 700) } })],
           'any',
         ),
       ),
     )
   }
   await appendOk(store, 'end', [numberedEvent(0)])
-  return (await collect(store.readAll())).filter(({ stream }) => stream.includes(name))
+  return (await collect(store.readAll())).filter(({ stream }) => stream.includes(accountName))
 }
 
 describe('rewriting events', () => {
   it('returns the rewritten events at their original positions to all readers, even after a restart', async () => {
     const { path, store } = await openForTest()
-    const named = await fill(store, 6, 20)
+    const accountEvents = await fillStore(store, 6, 20)
     const reader = openSqliteEventLog(path)
     onTestFinished(() => reader.close())
     const before = await collect(store.readAll())
     expect(await collect(reader.readAll())).toEqual(before)
 
-    const revisions = () => [`room-${name}0`, 'room-nobody0'].map(store.revisionOf!)
-    expect(revisions()).toEqual([19, -1])
+    const getRevisions = () => [`room-${accountName}0`, 'room-nobody0'].map(store.revisionOf!)
+    expect(getRevisions()).toEqual([19, -1])
 
-    const changed = named.map(anonymize)
-    await store.rewrite!(changed)
-    expect(revisions()).toEqual([-1, 19])
-    const expected = before.map((old) => changed.find(({ before }) => before.position === old.position)?.after ?? old)
+    const replacements = accountEvents.map(anonymize)
+    await store.rewrite!(replacements)
+    expect(getRevisions()).toEqual([-1, 19])
+    const expected = before.map((event) => replacements.find(({ before }) => before.position === event.position)?.after ?? event)
     expect(await collect(store.readAll())).toEqual(expected)
-    expect(await collect(store.readStream(`room-${name}0`))).toEqual([])
+    expect(await collect(store.readStream(`room-${accountName}0`))).toEqual([])
     expect(await collect(store.readStream('room-nobody0'))).toHaveLength(20)
     await expect.poll(() => collect(reader.readAll())).toEqual(expected)
 
     await store.close()
-    const again = await openSqliteEventStore(path)
-    onTestFinished(() => again.close())
-    expect(await collect(again.readAll())).toEqual(expected)
+    const reopenedStore = await openSqliteEventStore(path)
+    onTestFinished(() => reopenedStore.close())
+    expect(await collect(reopenedStore.readAll())).toEqual(expected)
   })
 
   it('rejects a rewrite that includes the last event of the log, and changes nothing', async () => {
     const { store } = await openForTest()
-    await fill(store, 1, 3)
+    await fillStore(store, 1, 3)
     const before = await collect(store.readAll())
     await expect(store.rewrite!(before.map(anonymize))).rejects.toThrow('The last event')
     expect(await collect(store.readAll())).toEqual(before)
@@ -78,53 +78,53 @@ describe('rewriting events', () => {
 describe('compacting the store', () => {
   it('removes the old content from every file, and loses no events while appends and subscriptions continue', async () => {
     const { path, store } = await openForTest()
-    const named = await fill(store, 60, 60)
+    const accountEvents = await fillStore(store, 60, 60)
     const reader = openSqliteEventLog(path)
     onTestFinished(() => reader.close())
-    const ending = new AbortController()
-    const followed: bigint[] = []
+    const controller = new AbortController()
+    const followedPositions: bigint[] = []
     const following = (async () => {
-      for await (const { events } of reader.follow({ signal: ending.signal })) {
-        followed.push(...events.map(({ position }) => position))
+      for await (const { events } of reader.follow({ signal: controller.signal })) {
+        followedPositions.push(...events.map(({ position }) => position))
       }
     })()
-    await store.rewrite!(named.map(anonymize))
-    await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === name).map(anonymize))
+    await store.rewrite!(accountEvents.map(anonymize))
+    await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === accountName).map(anonymize))
     const before = await collect(store.readAll())
     const size = statSync(path).size + statSync(`${path}-wal`).size
 
-    const compacted = new AbortController()
-    const compacting = store.compact!().finally(() => compacted.abort())
-    let appended = 0
-    while (!compacted.signal.aborted) {
-      await appendOk(store, 'meanwhile', [numberedEvent(appended)])
-      appended += 1
+    const compactionFinished = new AbortController()
+    const compacting = store.compact!().finally(() => compactionFinished.abort())
+    let appendCount = 0
+    while (!compactionFinished.signal.aborted) {
+      await appendOk(store, 'meanwhile', [numberedEvent(appendCount)])
+      appendCount += 1
     }
     await compacting
-    await appendOk(store, 'meanwhile', [numberedEvent(appended)])
+    await appendOk(store, 'meanwhile', [numberedEvent(appendCount)])
 
-    expect(filesWith(path, name)).toEqual([])
+    expect(listFilesContaining(path, accountName)).toEqual([])
     expect(existsSync(`${path}-new`)).toBe(false)
     expect(statSync(path)).toMatchObject({ mode: 0o100600 })
     expect(statSync(path).size).toBeLessThan(size)
-    const all = await collect(store.readAll())
-    expect(all.slice(0, before.length)).toEqual(before)
-    expect(all.slice(before.length)).toHaveLength(appended + 1)
-    await expect.poll(() => followed).toEqual(all.map(({ position }) => position))
-    ending.abort()
+    const allEvents = await collect(store.readAll())
+    expect(allEvents.slice(0, before.length)).toEqual(before)
+    expect(allEvents.slice(before.length)).toHaveLength(appendCount + 1)
+    await expect.poll(() => followedPositions).toEqual(allEvents.map(({ position }) => position))
+    controller.abort()
     await following
     await store.assertWritable()
 
     await store.close()
-    expect(filesWith(path, name)).toEqual([])
-    const again = await openSqliteEventStore(path)
-    onTestFinished(() => again.close())
-    expect(await collect(again.readAll())).toEqual(all)
+    expect(listFilesContaining(path, accountName)).toEqual([])
+    const reopenedStore = await openSqliteEventStore(path)
+    onTestFinished(() => reopenedStore.close())
+    expect(await collect(reopenedStore.readAll())).toEqual(allEvents)
   })
 
   it('is aborted when the store is closed, and deletes its temporary copy of the database', async () => {
     const { path, store } = await openForTest()
-    await fill(store, 60, 60)
+    await fillStore(store, 60, 60)
     const onRejected = vi.fn<() => void>()
     void store.compact!().catch(onRejected)
     await store.close()

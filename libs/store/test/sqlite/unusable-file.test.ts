@@ -13,7 +13,7 @@ const makeDatabase = (path: string, sql: string) => {
 }
 
 /** Creates a file as a crash would leave it, with its last changes only in the write-ahead log. */
-const crashWith = (path: string, sql: string) => {
+const createCrashedDatabase = (path: string, sql: string) => {
   using db = new DatabaseSync(`${path}.live`)
   db.exec(`PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; CREATE TABLE t (n); ${sql}`)
   copyFileSync(`${path}.live`, path)
@@ -42,7 +42,7 @@ describe('opening a file that is not a usable store', () => {
     },
     {
       name: 'a database of another application that crashed',
-      make: (path) => crashWith(path, 'PRAGMA application_id = 7'),
+      make: (path) => createCrashedDatabase(path, 'PRAGMA application_id = 7'),
       reason: 'notOurs',
       expectedMessage: /not a Room Ledger store/,
     },
@@ -58,7 +58,8 @@ describe('opening a file that is not a usable store', () => {
     },
     {
       name: 'a newer format that is recorded only in the write-ahead log',
-      make: (path) => crashWith(path, `PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion + 1}`),
+      make: (path) =>
+        createCrashedDatabase(path, `PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion + 1}`),
       reason: 'newerFormat',
       expectedMessage: /newer release/,
     },
@@ -75,12 +76,12 @@ describe('opening a file that is not a usable store', () => {
   ])('rejects $name and leaves it unchanged', async ({ make, reason, expectedMessage }) => {
     const path = join(createDirectoryForTest(), 'store.db')
     make(path)
-    const contents = () => [path, `${path}-wal`].map((file) => (existsSync(file) ? readFileSync(file).toString('base64') : ''))
-    const before = contents()
+    const readFiles = () => [path, `${path}-wal`].map((file) => (existsSync(file) ? readFileSync(file).toString('base64') : ''))
+    const before = readFiles()
     await expect(openSqliteEventStore(path)).rejects.toThrow(
       expect.objectContaining({ name: 'UnusableStoreFileError', reason, message: expect.stringMatching(expectedMessage) }),
     )
-    expect(contents()).toEqual(before)
+    expect(readFiles()).toEqual(before)
     // The second attempt fails for the same reason, which shows that the lock was released.
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason })
   })
@@ -128,8 +129,8 @@ describe('opening a usable file', () => {
     await expect(openSqliteEventStore(join(directory, 'other-name.db'))).rejects.toMatchObject(inUse)
     expect(await store.append('room-1', [numberedEvent()], 'noStream')).toMatchObject({ ok: true })
     await store.close()
-    const next = await openSqliteEventStore(join(directory, 'other-name.db'))
-    expect(await next.head()).toBe(1n)
-    await next.close()
+    const reopenedStore = await openSqliteEventStore(join(directory, 'other-name.db'))
+    expect(await reopenedStore.head()).toBe(1n)
+    await reopenedStore.close()
   })
 })

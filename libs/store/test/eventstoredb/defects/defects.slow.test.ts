@@ -21,9 +21,9 @@ import { useEsdbDoubles } from '../support.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
 const { start, store: openStore } = useEsdbDoubles()
-const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
+const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
-const run = (...args: string[]) => {
+const spawnNode = (...args: string[]) => {
   const child = spawn(process.execPath, args)
   onTestFinished(() => void child.kill('SIGKILL'))
   let output = ''
@@ -51,7 +51,7 @@ describe('client defect: all clients in a process share one map of pending batch
     }
     healthy.faults.next({ on: 'append', kind: 'late-answer', ms: 1_000 })
     dying.faults.next({ on: 'append', kind: 'late', ms: 10_000 })
-    const child = run(here('two-bare-clients.mjs'), healthy.url, dying.url)
+    const child = spawnNode(resolvePath('two-bare-clients.mjs'), healthy.url, dying.url)
     await expect.poll(() => [healthy.faults.met.length, dying.faults.met.length]).toEqual([2, 2])
     await dying.stop()
     expect(await child.ended).toMatchObject({ code: 1, output: expect.stringContaining('undefined is not iterable') as string })
@@ -63,16 +63,19 @@ describe('client defect: all clients in a process share one map of pending batch
     ['with TLS and a user', { tls: true, users: { me: { password: 'mine', groups: ['$admins'] } } }],
   ])('does not affect a store when another store loses its server connection (%s)', async (_, options) => {
     const [healthy, dying] = [await start(options), await start(options)]
-    const url = (double: typeof healthy) => ('users' in options ? double.urlAs('me', 'mine') : double.url)
-    const [healthyStore, dyingStore] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { retryForMs: 100 })]
+    const getUrl = (double: typeof healthy) => ('users' in options ? double.urlAs('me', 'mine') : double.url)
+    const [healthyStore, dyingStore] = [
+      await openStore({ url: getUrl(healthy) }),
+      await openStore({ url: getUrl(dying) }, { retryForMs: 100 }),
+    ]
     healthy.faults.always({ on: 'append', kind: 'late-answer', ms: 100 })
     dying.faults.always({ on: 'append', kind: 'late', ms: 5_000 })
-    const good = Promise.all(numberedEvents(20).map((event) => appendOk(healthyStore, 'room-1', [event])))
-    const bad = Promise.allSettled(numberedEvents(20).map((event) => appendOk(dyingStore, 'room-1', [event])))
+    const healthyAppends = Promise.all(numberedEvents(20).map((event) => appendOk(healthyStore, 'room-1', [event])))
+    const failingAppends = Promise.allSettled(numberedEvents(20).map((event) => appendOk(dyingStore, 'room-1', [event])))
     await expect.poll(() => dying.faults.met.length).toBe(20)
     await dying.stop()
-    expect((await good).map(({ ok }) => ok)).toEqual(Array.from({ length: 20 }, () => true))
-    expect((await bad).every(({ status }) => status === 'rejected')).toBe(true)
+    expect((await healthyAppends).map(({ ok }) => ok)).toEqual(Array.from({ length: 20 }, () => true))
+    expect((await failingAppends).every(({ status }) => status === 'rejected')).toBe(true)
     expect(await collect(healthyStore.readStream('room-1'))).toHaveLength(20)
     expect([healthy.calls.made('batchAppend'), healthy.calls.made('append')]).toEqual([1, 0])
   })
@@ -113,23 +116,23 @@ describe('client defect: credentials are silently omitted without TLS', () => {
 
 describe('client defect: a checkpointReached callback that throws stalls its subscription', () => {
   it('does not affect the adapter, which never uses checkpointReached', async () => {
-    const directory = here('../../../src/eventstoredb')
+    const directory = resolvePath('../../../src/eventstoredb')
     const files = (await readdir(directory, { recursive: true })).filter((name) => name.endsWith('.ts'))
-    const texts = await Promise.all(files.map((name) => readFile(join(directory, name), 'utf8')))
-    expect(texts.join('\n')).not.toContain('checkpointReached')
-    expect(texts.length).toBeGreaterThan(5)
+    const sources = await Promise.all(files.map((name) => readFile(join(directory, name), 'utf8')))
+    expect(sources.join('\n')).not.toContain('checkpointReached')
+    expect(sources.length).toBeGreaterThan(5)
   })
 })
 
 describe('client defect: an open client keeps the process alive', () => {
   it('does not prevent the process from exiting after the store is closed, even if a subscription is waiting', async () => {
     const double = await start()
-    const child = run(
+    const child = spawnNode(
       '--conditions=source',
       '--experimental-transform-types',
       '--import',
-      here('../../../../../test/support/run-typescript.mjs'),
-      here('open-and-close.ts'),
+      resolvePath('../../../../../test/support/run-typescript.mjs'),
+      resolvePath('open-and-close.ts'),
       double.url,
     )
     await child.shown('closed')
@@ -188,8 +191,8 @@ describe('the store, in scenarios that caused leaks or errors in older client ve
     const counts = await Promise.all(['room-1', 'room-2', 'room-3', 'room-4'].map(write))
     await restarts
     for (const [index, count] of counts.entries()) {
-      const written = getEventNumbers(await collect(store.readStream(`room-${index + 1}`)))
-      expect(written).toEqual(Array.from({ length: count }, (_, n) => n))
+      const storedNumbers = getEventNumbers(await collect(store.readStream(`room-${index + 1}`)))
+      expect(storedNumbers).toEqual(Array.from({ length: count }, (_, n) => n))
     }
   })
 })
@@ -198,15 +201,15 @@ describe('client defect: events are delivered without waiting for the handler', 
   it('does not affect a slow subscriber, which receives every event in order while writes continue', async () => {
     const double = await start({ liveBuffer: 8 })
     const store = await openStore(double)
-    const seen: unknown[] = []
+    const receivedNumbers: unknown[] = []
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
         if (isCaughtUp(item)) {
           continue
         }
-        await delay(seen.length % 50 === 0 ? 20 : 0)
-        seen.push(item.data['n'])
-        if (seen.length === 600) {
+        await delay(receivedNumbers.length % 50 === 0 ? 20 : 0)
+        receivedNumbers.push(item.data['n'])
+        if (receivedNumbers.length === 600) {
           return
         }
       }
@@ -218,8 +221,8 @@ describe('client defect: events are delivered without waiting for the handler', 
       }
     }
     await expectWithin('all events', following)
-    expect(seen).toEqual(getEventNumbers(await collect(store.readAll())))
-    expect(new Set(seen).size).toBe(600)
+    expect(receivedNumbers).toEqual(getEventNumbers(await collect(store.readAll())))
+    expect(new Set(receivedNumbers).size).toBe(600)
   })
 })
 
@@ -251,9 +254,9 @@ describe('the official EventStoreDB client when the server is unavailable', () =
     const double = await start()
     const errors: unknown[] = []
     const subscription = openRawClient(double.url).subscribeToAll()
-    const heard = new Promise((resolve) => subscription.on('error', (error) => resolve(errors.push(error))))
+    const errorReceived = new Promise((resolve) => subscription.on('error', (error) => resolve(errors.push(error))))
     await new Promise((resolve) => subscription.once('confirmation', resolve))
-    await double.stop({ graceful: true, heard })
+    await double.stop({ graceful: true, heard: errorReceived })
     await double.start()
     await delay(100)
     expect(errors).toMatchObject([{ type: 'unknown', code: 13 }])
@@ -263,10 +266,10 @@ describe('the official EventStoreDB client when the server is unavailable', () =
   it('reports a timeout when the server drops a slow live subscriber', async () => {
     const double = await start()
     const subscription = openRawClient(double.url).subscribeToAll()
-    const dropped = once(subscription, 'error')
+    const dropEvent = once(subscription, 'error')
     await new Promise((resolve) => subscription.once('confirmation', resolve))
     double.dropSubscriptions()
-    const errors = await dropped.catch((error: unknown) => [error])
+    const errors = await dropEvent.catch((error: unknown) => [error])
     expect(errors[0]).toMatchObject({
       type: 'timeout',
       message: expect.stringContaining('Consumer too slow to handle event while live') as string,

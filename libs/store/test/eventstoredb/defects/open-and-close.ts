@@ -9,7 +9,7 @@ for await (const item of flattenBatches(store.follow())) {
     break
   }
 }
-const waiting = flattenBatches(store.follow())[Symbol.asyncIterator]()
-await waiting.next()
+const subscription = flattenBatches(store.follow())[Symbol.asyncIterator]()
+await subscription.next()
 await store.close()
 console.log('closed')

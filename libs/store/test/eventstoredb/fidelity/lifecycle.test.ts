@@ -4,31 +4,31 @@ import { esdbTestServers } from '../test-servers.js'
 import { useRawClient, createClientEvent, captureOutcome, createUniqueStreamName } from './raw-client.js'
 
 const ok = (nextExpectedRevision: bigint) => ({ success: true, nextExpectedRevision })
-const wrong = (streamName: string, expectedVersion: bigint | string, actualVersion: bigint) => ({
+const conflict = (streamName: string, expectedVersion: bigint | string, actualVersion: bigint) => ({
   error: 'wrong-expected-version',
   streamName,
   expectedVersion,
   actualVersion,
 })
-const missing = (streamName: string) => ({ error: 'stream-not-found', streamName })
-const deleted = (streamName: string) => ({ error: 'stream-deleted', streamName })
-const events = (count: number) => Array.from({ length: count }, (_, n) => createClientEvent(n))
+const notFoundError = (streamName: string) => ({ error: 'stream-not-found', streamName })
+const deletedError = (streamName: string) => ({ error: 'stream-deleted', streamName })
+const createEvents = (count: number) => Array.from({ length: count }, (_, n) => createClientEvent(n))
 
 describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
   const raw = useRawClient(engine)
-  const streamOf = async (count: number): Promise<string> => {
+  const createStream = async (count: number): Promise<string> => {
     const stream = createUniqueStreamName()
-    await raw.append(stream, events(count), NO_STREAM)
+    await raw.append(stream, createEvents(count), NO_STREAM)
     return stream
   }
 
   describe('a soft delete', () => {
     it('hides the stream from readers, but lets the next append continue from the last revision', async () => {
-      const stream = await streamOf(3)
+      const stream = await createStream(3)
       expect(await captureOutcome(raw.client.deleteStream(stream))).toMatchObject({ position: { commit: expect.any(BigInt) } })
-      expect(await raw.numbers(stream)).toEqual(missing(stream))
-      expect(await raw.append(stream, [createClientEvent(3)], STREAM_EXISTS)).toEqual(deleted(stream))
-      expect(await raw.append(stream, [createClientEvent(3)], 1n)).toEqual(wrong(stream, 1n, 2n))
+      expect(await raw.numbers(stream)).toEqual(notFoundError(stream))
+      expect(await raw.append(stream, [createClientEvent(3)], STREAM_EXISTS)).toEqual(deletedError(stream))
+      expect(await raw.append(stream, [createClientEvent(3)], 1n)).toEqual(conflict(stream, 1n, 2n))
       expect(await raw.append(stream, [createClientEvent(3)], NO_STREAM)).toEqual(ok(3n))
       expect(await raw.numbers(stream)).toEqual([3])
       expect(await raw.append(stream, [createClientEvent(4)], 3n)).toEqual(ok(4n))
@@ -37,7 +37,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     it.each<AppendExpectedRevision>([ANY, 2n])(
       'allows the stream to be recreated by an append with expected revision %s',
       async (expected) => {
-        const stream = await streamOf(3)
+        const stream = await createStream(3)
         await raw.client.deleteStream(stream)
         expect(await raw.append(stream, [createClientEvent(3)], expected)).toEqual(ok(3n))
         expect(await raw.numbers(stream)).toEqual([3])
@@ -46,7 +46,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     )
 
     it('is undone by a metadata write, which recreates the stream with no events', async () => {
-      const stream = await streamOf(2)
+      const stream = await createStream(2)
       await raw.client.deleteStream(stream)
       await raw.client.setStreamMetadata(stream, { mine: 'yes' })
       expect(await raw.numbers(stream)).toEqual([])
@@ -54,15 +54,15 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     })
 
     it('fails with a conflict if the expected revision is wrong or the stream does not exist', async () => {
-      const stream = await streamOf(3)
-      const nothing = createUniqueStreamName()
-      expect(await captureOutcome(raw.client.deleteStream(stream, { expectedRevision: 1n }))).toEqual(wrong(stream, 1n, 2n))
-      expect(await captureOutcome(raw.client.deleteStream(nothing))).toEqual(wrong(nothing, -2n, -1n))
+      const stream = await createStream(3)
+      const missingStream = createUniqueStreamName()
+      expect(await captureOutcome(raw.client.deleteStream(stream, { expectedRevision: 1n }))).toEqual(conflict(stream, 1n, 2n))
+      expect(await captureOutcome(raw.client.deleteStream(missingStream))).toEqual(conflict(missingStream, -2n, -1n))
       expect(await captureOutcome(raw.client.deleteStream(stream, { expectedRevision: 2n }))).toHaveProperty('position')
     })
 
     it('succeeds on a stream that is already deleted', async () => {
-      const stream = await streamOf(1)
+      const stream = await createStream(1)
       await raw.client.deleteStream(stream)
       expect(await captureOutcome(raw.client.deleteStream(stream))).toHaveProperty('position')
     })
@@ -70,49 +70,51 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
 
   describe('a tombstone', () => {
     it('blocks all reads, appends, deletes, and metadata access', async () => {
-      const stream = await streamOf(2)
+      const stream = await createStream(2)
       expect(await captureOutcome(raw.client.tombstoneStream(stream))).toHaveProperty('position')
-      expect(await raw.numbers(stream)).toEqual(deleted(stream))
-      for (const path of ['batch', 'classic'] as const) {
-        expect(await raw.append(stream, [createClientEvent()], ANY, path)).toEqual(deleted(stream))
+      expect(await raw.numbers(stream)).toEqual(deletedError(stream))
+      for (const protocol of ['batch', 'classic'] as const) {
+        expect(await raw.append(stream, [createClientEvent()], ANY, protocol)).toEqual(deletedError(stream))
       }
-      expect(await captureOutcome(raw.client.deleteStream(stream))).toEqual(deleted(stream))
-      expect(await captureOutcome(raw.client.tombstoneStream(stream))).toEqual(deleted(stream))
-      expect(await captureOutcome(raw.client.getStreamMetadata(stream))).toEqual(deleted(`$$${stream}`))
-      expect(await captureOutcome(raw.client.setStreamMetadata(stream, { maxCount: 1 }))).toEqual(deleted(`$$${stream}`))
+      expect(await captureOutcome(raw.client.deleteStream(stream))).toEqual(deletedError(stream))
+      expect(await captureOutcome(raw.client.tombstoneStream(stream))).toEqual(deletedError(stream))
+      expect(await captureOutcome(raw.client.getStreamMetadata(stream))).toEqual(deletedError(`$$${stream}`))
+      expect(await captureOutcome(raw.client.setStreamMetadata(stream, { maxCount: 1 }))).toEqual(deletedError(`$$${stream}`))
     })
 
     it('can be written for a stream that never existed', async () => {
       const stream = createUniqueStreamName()
       expect(await captureOutcome(raw.client.tombstoneStream(stream, { expectedRevision: NO_STREAM }))).toHaveProperty('position')
-      expect(await raw.append(stream, [createClientEvent()], NO_STREAM)).toEqual(deleted(stream))
-      const other = createUniqueStreamName()
-      expect(await captureOutcome(raw.client.tombstoneStream(other, { expectedRevision: 5n }))).toEqual(wrong(other, 5n, -1n))
+      expect(await raw.append(stream, [createClientEvent()], NO_STREAM)).toEqual(deletedError(stream))
+      const otherStream = createUniqueStreamName()
+      expect(await captureOutcome(raw.client.tombstoneStream(otherStream, { expectedRevision: 5n }))).toEqual(
+        conflict(otherStream, 5n, -1n),
+      )
     })
   })
 
   describe('metadata', () => {
     it('contains only the stream name by default, and can be read back once it is set', async () => {
-      const stream = await streamOf(1)
+      const stream = await createStream(1)
       expect(await raw.client.getStreamMetadata(stream)).toEqual({ streamName: stream })
       const metadata = { maxCount: 5, maxAge: 60, cacheControl: 7, mine: { a: 1 }, acl: { readRoles: ['x'], writeRoles: ['$all'] } }
       await raw.client.setStreamMetadata(stream, metadata)
-      const read = await raw.client.getStreamMetadata(stream)
-      expect(read.metadata).toEqual(metadata)
-      const [written] = await raw.read(`$$${stream}`)
+      const result = await raw.client.getStreamMetadata(stream)
+      expect(result.metadata).toEqual(metadata)
+      const [metadataEvent] = await raw.read(`$$${stream}`)
       // The client calls this value a revision, but it is actually a position.
-      expect(read.metastreamRevision).toBe(written?.event?.position?.commit)
+      expect(result.metastreamRevision).toBe(metadataEvent?.event?.position?.commit)
     })
 
     it('makes an empty stream satisfy the expected revision STREAM_EXISTS, although reads report the stream as missing', async () => {
       const stream = createUniqueStreamName()
       await raw.client.setStreamMetadata(stream, { maxCount: 3 })
-      expect(await raw.numbers(stream)).toEqual(missing(stream))
+      expect(await raw.numbers(stream)).toEqual(notFoundError(stream))
       expect(await raw.append(stream, [createClientEvent()], STREAM_EXISTS)).toEqual(ok(0n))
     })
 
     it('limits reads in both directions to the last $maxCount events', async () => {
-      const stream = await streamOf(5)
+      const stream = await createStream(5)
       await raw.client.setStreamMetadata(stream, { maxCount: 2 })
       expect(await raw.numbers(stream)).toEqual([3, 4])
       expect(await raw.numbers(stream, { maxCount: 1 })).toEqual([3])
@@ -123,7 +125,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     })
 
     it('hides events before the truncation point ($tb), and keeps the stream readable even if all events are hidden', async () => {
-      const stream = await streamOf(5)
+      const stream = await createStream(5)
       await raw.client.setStreamMetadata(stream, { truncateBefore: 3 })
       expect(await raw.numbers(stream)).toEqual([3, 4])
       await raw.client.setStreamMetadata(stream, { truncateBefore: 99 })
@@ -133,12 +135,12 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     })
 
     it('keeps only the latest version in the metadata stream', async () => {
-      const stream = await streamOf(1)
+      const stream = await createStream(1)
       for (const maxCount of [1, 2, 3]) {
         await raw.client.setStreamMetadata(stream, { maxCount })
       }
-      const read = await raw.read(`$$${stream}`, { fromRevision: START })
-      expect(read.map(({ event }) => [event?.revision, event?.type, event?.data])).toEqual([[2n, '$metadata', { $maxCount: 3 }]])
+      const metadataEvents = await raw.read(`$$${stream}`, { fromRevision: START })
+      expect(metadataEvents.map(({ event }) => [event?.revision, event?.type, event?.data])).toEqual([[2n, '$metadata', { $maxCount: 3 }]])
     })
   })
 })

@@ -13,7 +13,7 @@ import { afterAll, beforeAll } from 'vitest'
 import type { EsdbTestServer } from '../test-servers.js'
 
 /** Passing credentials makes the client use the classic append protocol instead of the batch protocol. Without TLS, they are not sent. */
-const classic = { credentials: { username: 'nobody', password: 'nothing' } }
+const classicProtocolOptions = { credentials: { username: 'nobody', password: 'nothing' } }
 
 export type AppendProtocol = 'batch' | 'classic'
 
@@ -44,22 +44,22 @@ export const useRawClient = (engine: EsdbTestServer) => {
   let client: EventStoreDBClient | undefined
   beforeAll(() => void (client = EventStoreDBClient.connectionString(server.url)))
   afterAll(() => client?.dispose())
-  const current = (): EventStoreDBClient => client!
+  const getClient = (): EventStoreDBClient => client!
 
   return {
     get client() {
-      return current()
+      return getClient()
     },
-    append: (stream: string, events: EventData[], expectedRevision: AppendExpectedRevision, path: AppendProtocol = 'batch') =>
+    append: (stream: string, events: EventData[], expectedRevision: AppendExpectedRevision, protocol: AppendProtocol = 'batch') =>
       captureOutcome(
-        current()
-          .appendToStream(stream, events, { expectedRevision, ...(path === 'classic' && classic) })
+        getClient()
+          .appendToStream(stream, events, { expectedRevision, ...(protocol === 'classic' && classicProtocolOptions) })
           .then(({ success, nextExpectedRevision }) => ({ success, nextExpectedRevision })),
       ),
     read: async (stream: string, options?: ReadStreamOptions): Promise<ResolvedEvent[]> => {
       const events: ResolvedEvent[] = []
-      for await (const resolved of current().readStream(stream, options)) {
-        events.push(resolved as ResolvedEvent)
+      for await (const resolvedEvent of getClient().readStream(stream, options)) {
+        events.push(resolvedEvent as ResolvedEvent)
       }
       return events
     },
@@ -67,7 +67,7 @@ export const useRawClient = (engine: EsdbTestServer) => {
     numbers: async (stream: string, options?: ReadStreamOptions): Promise<unknown> => {
       const numbers: unknown[] = []
       try {
-        for await (const { event } of current().readStream(stream, options)) {
+        for await (const { event } of getClient().readStream(stream, options)) {
           numbers.push((event?.data as { n?: number } | undefined)?.n)
         }
       } catch (error) {

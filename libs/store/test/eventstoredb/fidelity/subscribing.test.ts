@@ -16,13 +16,13 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { esdbTestServers } from '../test-servers.js'
 import { useRawClient, describeError, createClientEvent, createUniqueStreamName } from './raw-client.js'
 
-const events = (count: number, from = 0) => Array.from({ length: count }, (_, n) => createClientEvent(from + n))
-const soon = 60_000
+const createEvents = (count: number, from = 0) => Array.from({ length: count }, (_, n) => createClientEvent(from + n))
+const timeoutMs = 60_000
 
 /** Collects a subscription's confirmations, errors, and events in one list. */
-const record = (of: StreamSubscription | AllStreamSubscription) => {
+const recordSubscription = (source: StreamSubscription | AllStreamSubscription) => {
   // The cast is safe, because the two kinds of subscription differ only in the type of their events.
-  const subscription = of as AllStreamSubscription
+  const subscription = source as AllStreamSubscription
   const seen: unknown[] = []
   const positions: (Position | undefined)[] = []
   subscription
@@ -33,7 +33,7 @@ const record = (of: StreamSubscription | AllStreamSubscription) => {
       positions.push(event?.position)
     })
   onTestFinished(() => subscription.unsubscribe())
-  const until = (count: number) => vi.waitFor(() => (expect(seen.length).toBeGreaterThanOrEqual(count), seen), soon)
+  const until = (count: number) => vi.waitFor(() => (expect(seen.length).toBeGreaterThanOrEqual(count), seen), timeoutMs)
   return { seen, positions, until }
 }
 
@@ -41,114 +41,116 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
   const raw = useRawClient(engine)
   let stream = ''
   afterEach(() => (stream = ''))
-  const begin = async (count: number): Promise<string> => {
+  const createStream = async (count: number): Promise<string> => {
     stream = createUniqueStreamName()
-    await raw.append(stream, events(count), NO_STREAM)
+    await raw.append(stream, createEvents(count), NO_STREAM)
     return stream
   }
 
   describe('to a stream', () => {
     it('confirms the subscription, catches up, and continues with live events', async () => {
-      const stream = await begin(100)
-      const { until } = record(raw.client.subscribeToStream(stream))
+      const stream = await createStream(100)
+      const { until } = recordSubscription(raw.client.subscribeToStream(stream))
       await until(101)
-      await raw.append(stream, events(2, 100), 99n)
+      await raw.append(stream, createEvents(2, 100), 99n)
       expect(await until(103)).toEqual(['confirmed', ...Array.from({ length: 102 }, (_, n) => n)])
     })
 
     it('starts after the given revision, or with live events when starting from the end', async () => {
-      const stream = await begin(5)
-      const behind = record(raw.client.subscribeToStream(stream, { fromRevision: 2n }))
-      const live = record(raw.client.subscribeToStream(stream, { fromRevision: END }))
+      const stream = await createStream(5)
+      const catchUp = recordSubscription(raw.client.subscribeToStream(stream, { fromRevision: 2n }))
+      const live = recordSubscription(raw.client.subscribeToStream(stream, { fromRevision: END }))
       await live.until(1)
-      await behind.until(3)
-      await raw.append(stream, events(1, 5), 4n)
-      expect(await behind.until(4)).toEqual(['confirmed', 3, 4, 5])
+      await catchUp.until(3)
+      await raw.append(stream, createEvents(1, 5), 4n)
+      expect(await catchUp.until(4)).toEqual(['confirmed', 3, 4, 5])
       expect(await live.until(2)).toEqual(['confirmed', 5])
     })
 
     it('waits for a stream that does not exist yet', async () => {
       stream = createUniqueStreamName()
-      const { until } = record(raw.client.subscribeToStream(stream))
+      const { until } = recordSubscription(raw.client.subscribeToStream(stream))
       await until(1)
-      await raw.append(stream, events(1), NO_STREAM)
+      await raw.append(stream, createEvents(1), NO_STREAM)
       expect(await until(2)).toEqual(['confirmed', 0])
     })
 
     it('fails with stream-deleted if the stream is tombstoned before or during the subscription', async () => {
-      const stream = await begin(1)
-      const before = record(raw.client.subscribeToStream(stream))
+      const stream = await createStream(1)
+      const before = recordSubscription(raw.client.subscribeToStream(stream))
       await before.until(2)
       await raw.client.tombstoneStream(stream)
-      const deleted = { error: 'stream-deleted', streamName: stream }
-      await vi.waitFor(() => expect(before.seen.at(-1)).toEqual(deleted), soon)
-      const after = record(raw.client.subscribeToStream(stream))
-      await vi.waitFor(() => expect(after.seen.at(-1)).toEqual(deleted), soon)
+      const deletedError = { error: 'stream-deleted', streamName: stream }
+      await vi.waitFor(() => expect(before.seen.at(-1)).toEqual(deletedError), timeoutMs)
+      const after = recordSubscription(raw.client.subscribeToStream(stream))
+      await vi.waitFor(() => expect(after.seen.at(-1)).toEqual(deletedError), timeoutMs)
     })
 
     it('delivers the original events of a category when links are resolved', async () => {
-      const stream = await begin(3)
-      // A new server has this projection, but does not run it.
+      const stream = await createStream(3)
+      // The $by_category projection exists on a new server, but is not running.
       await raw.client.enableProjection('$by_category')
-      const { until } = record(raw.client.subscribeToStream(`$ce-${stream.split('-')[0]}`, { resolveLinkTos: true }))
+      const { until } = recordSubscription(raw.client.subscribeToStream(`$ce-${stream.split('-')[0]}`, { resolveLinkTos: true }))
       await until(4)
-      await raw.append(stream, events(1, 3), 2n)
+      await raw.append(stream, createEvents(1, 3), 2n)
       expect(await until(5)).toEqual(['confirmed', 0, 1, 2, 3])
     })
 
     it('replays only the last $maxCount past events, but delivers all live events', async () => {
-      const stream = await begin(5)
+      const stream = await createStream(5)
       await raw.client.setStreamMetadata(stream, { maxCount: 2 })
-      const { until } = record(raw.client.subscribeToStream(stream))
+      const { until } = recordSubscription(raw.client.subscribeToStream(stream))
       await until(3)
-      await raw.append(stream, events(4, 5), 4n)
+      await raw.append(stream, createEvents(4, 5), 4n)
       expect(await until(7)).toEqual(['confirmed', 3, 4, 5, 6, 7, 8])
     })
   })
 
   describe('to the log', () => {
-    const mine = (stream: string) => streamNameFilter({ prefixes: [stream] })
+    const createPrefixFilter = (stream: string) => streamNameFilter({ prefixes: [stream] })
 
     it.each([
-      ['a stream name prefix', (stream: string) => mine(stream)],
+      ['a stream name prefix', (stream: string) => createPrefixFilter(stream)],
       ['a stream name pattern', (stream: string) => streamNameFilter({ regex: `^${stream}$` })],
     ])('filters both past and live events by %s', async (_, filter) => {
-      const stream = await begin(40)
-      const { until } = record(raw.client.subscribeToAll({ filter: filter(stream) }))
+      const stream = await createStream(40)
+      const { until } = recordSubscription(raw.client.subscribeToAll({ filter: filter(stream) }))
       await until(41)
-      await raw.append(createUniqueStreamName(), events(2), ANY)
-      await raw.append(stream, events(2, 40), 39n)
+      await raw.append(createUniqueStreamName(), createEvents(2), ANY)
+      await raw.append(stream, createEvents(2, 40), 39n)
       expect(await until(43)).toEqual(['confirmed', ...Array.from({ length: 42 }, (_, n) => n)])
     })
 
     it('filters by event type', async () => {
       const type = `T${crypto.randomUUID()}`
-      const stream = await begin(2)
-      const { until } = record(raw.client.subscribeToAll({ filter: eventTypeFilter({ prefixes: [type] }) }))
+      const stream = await createStream(2)
+      const { until } = recordSubscription(raw.client.subscribeToAll({ filter: eventTypeFilter({ prefixes: [type] }) }))
       await raw.append(stream, [jsonEvent({ type: `${type}Suffix`, data: { n: 7 } }), createClientEvent(8)], ANY)
       await raw.append(stream, [jsonEvent({ type, data: { n: 9 } })], ANY)
       expect(await until(3)).toEqual(['confirmed', 7, 9])
     })
 
     it('starts after the given position', async () => {
-      const stream = await begin(3)
+      const stream = await createStream(3)
       const [, second] = await raw.read(stream)
-      const { until } = record(raw.client.subscribeToAll({ fromPosition: second!.event!.position!, filter: mine(stream) }))
+      const { until } = recordSubscription(
+        raw.client.subscribeToAll({ fromPosition: second!.event!.position!, filter: createPrefixFilter(stream) }),
+      )
       await until(2)
-      await raw.append(stream, events(1, 3), 2n)
+      await raw.append(stream, createEvents(1, 3), 2n)
       expect(await until(3)).toEqual(['confirmed', 2, 3])
     })
 
     it('delivers only live events when starting from the end', async () => {
-      const stream = await begin(3)
-      const { until } = record(raw.client.subscribeToAll({ fromPosition: END, filter: mine(stream) }))
+      const stream = await createStream(3)
+      const { until } = recordSubscription(raw.client.subscribeToAll({ fromPosition: END, filter: createPrefixFilter(stream) }))
       await until(1)
-      await raw.append(stream, events(2, 3), 2n)
+      await raw.append(stream, createEvents(2, 3), 2n)
       expect(await until(3)).toEqual(['confirmed', 3, 4])
     })
 
     it('omits link events when system events are excluded', async () => {
-      const stream = await begin(1)
+      const stream = await createStream(1)
       const from = (await raw.read(stream))[0]!.event!.position!
       const names = new Set<string>()
       const subscription = raw.client.subscribeToAll({ fromPosition: from, filter: excludeSystemEvents() })
@@ -156,41 +158,43 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
       onTestFinished(() => subscription.unsubscribe())
       await raw.client.setStreamMetadata(stream, { maxCount: 9 })
       await raw.append(stream, [createClientEvent(1)], 0n)
-      await vi.waitFor(() => expect(names).toContain(`${stream}Counted`), soon)
+      await vi.waitFor(() => expect(names).toContain(`${stream}Counted`), timeoutMs)
       expect([...names].filter((name) => name.includes('$>'))).toEqual([])
     })
 
     it('reports checkpoints while scanning the log, and resumes from a checkpoint without gaps or duplicates', async () => {
       const checkpoints: Position[] = []
       const stream = createUniqueStreamName()
-      const other = createUniqueStreamName()
-      await raw.append(other, events(200), NO_STREAM)
+      const otherStream = createUniqueStreamName()
+      await raw.append(otherStream, createEvents(200), NO_STREAM)
       const filter = streamNameFilter({
         prefixes: [stream],
         maxSearchWindow: 10,
         checkpointInterval: 2,
         checkpointReached: (_, position) => void checkpoints.push(position),
       })
-      const first = record(raw.client.subscribeToAll({ fromPosition: (await raw.read(other))[0]!.event!.position!, filter }))
+      const first = recordSubscription(
+        raw.client.subscribeToAll({ fromPosition: (await raw.read(otherStream))[0]!.event!.position!, filter }),
+      )
       await first.until(1)
-      await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThanOrEqual(8), soon)
-      const caughtUpWith = checkpoints.length
+      await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThanOrEqual(8), timeoutMs)
+      const checkpointsAfterCatchUp = checkpoints.length
       for (let n = 0; n < 30; n += 1) {
-        await raw.append(n % 10 === 9 ? stream : other, [createClientEvent(n)], ANY)
+        await raw.append(n % 10 === 9 ? stream : otherStream, [createClientEvent(n)], ANY)
       }
       await first.until(4)
-      await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThan(caughtUpWith), soon)
+      await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThan(checkpointsAfterCatchUp), timeoutMs)
       const commits = checkpoints.map(({ commit }) => commit)
       expect(commits).toEqual(commits.toSorted((a, b) => (a < b ? -1 : 1)))
 
-      const at = checkpoints[3]!
-      const resumed = record(raw.client.subscribeToAll({ fromPosition: at, filter: mine(stream) }))
+      const checkpoint = checkpoints[3]!
+      const resumed = recordSubscription(raw.client.subscribeToAll({ fromPosition: checkpoint, filter: createPrefixFilter(stream) }))
       expect(await resumed.until(4)).toEqual(['confirmed', 9, 19, 29])
     })
 
     it('confirms an unfiltered subscription from the start, and delivers events', async () => {
-      const { until } = record(raw.client.subscribeToAll({ fromPosition: START }))
-      await begin(1)
+      const { until } = recordSubscription(raw.client.subscribeToAll({ fromPosition: START }))
+      await createStream(1)
       expect((await until(2))[0]).toBe('confirmed')
     })
   })

@@ -12,11 +12,11 @@ import {
 const pollOptions = { timeout: 60_000, interval: 20 }
 
 describe.each(esdbTestServers)('deploying projections to $name', (server) => {
-  const bench = useProjectionWorkbench(server.use())
+  const workbench = useProjectionWorkbench(server.use())
 
   it('creates a missing projection, which then processes events and reports its status', async () => {
     const counter = createCountingProjection()
-    const instance = await bench.startInstance(counter.definition)
+    const instance = await workbench.startInstance(counter.definition)
     await appendCountedEvents(instance, counter, 'a', 3)
     await expect.poll(() => readEmittedCounts(instance, counter.stream('a')), pollOptions).toEqual([1, 2, 3])
     await expect.poll(async () => (await instance.projections.status())[0]?.caughtUp, pollOptions).toBe(true)
@@ -27,38 +27,38 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
 
   it('reports a projection as caught up if it has no handlers for the remaining events', async () => {
     const counter = createCountingProjection()
-    const instance = await bench.startInstance(counter.definition)
-    const status = async () => (await instance.projections.status())[0]
+    const instance = await workbench.startInstance(counter.definition)
+    const getStatus = async () => (await instance.projections.status())[0]
     await appendOk(instance.store, `${counter.tag}-b`, [numberedEvent(1, { type: 'Unheard' })])
-    await expect.poll(status, pollOptions).toMatchObject({ caughtUp: true, position: -1n, head: -1n })
+    await expect.poll(getStatus, pollOptions).toMatchObject({ caughtUp: true, position: -1n, head: -1n })
     await appendCountedEvents(instance, counter, 'a', 2)
     await appendOk(instance.store, `${counter.tag}-a`, [numberedEvent(2, { type: 'Unheard' })])
     await expect.poll(() => readEmittedCounts(instance, counter.stream('a')), pollOptions).toHaveLength(2)
-    await expect.poll(status, pollOptions).toMatchObject({ caughtUp: true, position: 2n, head: 2n, eventsProcessed: 2 })
+    await expect.poll(getStatus, pollOptions).toMatchObject({ caughtUp: true, position: 2n, head: 2n, eventsProcessed: 2 })
   })
 
   it('does nothing if the projection is already deployed', async () => {
     const counter = createCountingProjection()
-    await bench.startInstance(counter.definition)
-    expect((await bench.startInstance(counter.definition)).logMessages).toEqual([])
+    await workbench.startInstance(counter.definition)
+    expect((await workbench.startInstance(counter.definition)).logMessages).toEqual([])
   })
 
   it('processes each event once when four instances deploy at the same time', async () => {
     const counter = createCountingProjection()
-    const instances = await Promise.all([1, 2, 3, 4].map(() => bench.openInstance(counter.definition)))
+    const instances = await Promise.all([1, 2, 3, 4].map(() => workbench.openInstance(counter.definition)))
     await Promise.all(instances.map(({ projections }) => projections.start()))
-    const [one] = instances
-    await appendCountedEvents(one!, counter, 'a', 50)
-    await expect.poll(() => readEmittedCounts(one!, counter.stream('a')), pollOptions).toHaveLength(50)
-    expect(await one!.projections.status()).toMatchObject([{ status: 'Running', epoch: 1 }])
+    const [instance] = instances
+    await appendCountedEvents(instance!, counter, 'a', 50)
+    await expect.poll(() => readEmittedCounts(instance!, counter.stream('a')), pollOptions).toHaveLength(50)
+    expect(await instance!.projections.status()).toMatchObject([{ status: 'Running', epoch: 1 }])
   })
 
   it("keeps the projection's state and output when its source code changes but its version does not", async () => {
     const counter = createCountingProjection()
-    const before = await bench.startInstance(counter.definition)
+    const before = await workbench.startInstance(counter.definition)
     await appendCountedEvents(before, counter, 'a', 2)
     await expect.poll(() => readEmittedCounts(before, counter.stream('a')), pollOptions).toEqual([1, 2])
-    const after = await bench.startInstance(counter.define(1, 'second'))
+    const after = await workbench.startInstance(counter.define(1, 'second'))
     await appendCountedEvents(after, counter, 'a', 1)
     await expect.poll(() => readEmittedCounts(after, counter.stream('a')), pollOptions).toEqual([1, 2, 3])
     expect((await readEmittedEntries(after, counter.stream('a'))).map(({ data }) => data)).toEqual([
@@ -71,14 +71,14 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
 
   it('rebuilds the output and hides old entries when four instances deploy a new version at the same time', async () => {
     const counter = createCountingProjection()
-    const before = await bench.startInstance(counter.definition)
+    const before = await workbench.startInstance(counter.definition)
     await appendCountedEvents(before, counter, 'a', 2)
     await appendCountedEvents(before, counter, 'b', 2)
     await expect.poll(() => readEmittedCounts(before, counter.stream('b')), pollOptions).toEqual([1, 2])
-    const second = counter.define(2, 'second', (source) =>
+    const secondVersion = counter.define(2, 'second', (source) =>
       source.replace('state.n += 1', "state.n += 1; if (event.data.room === 'b') return"),
     )
-    const instances = await Promise.all([1, 2, 3, 4].map(() => bench.openInstance(second)))
+    const instances = await Promise.all([1, 2, 3, 4].map(() => workbench.openInstance(secondVersion)))
     await Promise.all(instances.map(({ projections }) => projections.start()))
     const after = instances[0]!
     await expect
@@ -96,8 +96,8 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
 
   it('does not downgrade a projection when an older release of the service starts', async () => {
     const counter = createCountingProjection()
-    const newer = await bench.startInstance(counter.define(2, 'newer'))
-    const older = await bench.startInstance(counter.definition)
+    const newer = await workbench.startInstance(counter.define(2, 'newer'))
+    const older = await workbench.startInstance(counter.definition)
     await appendCountedEvents(older, counter, 'a', 1)
     await expect.poll(() => readEmittedEntries(older, counter.stream('a')), pollOptions).toMatchObject([{ data: { by: 'newer' } }])
     expect(await newer.projections.status()).toMatchObject([{ epoch: 1, version: 2 }])
@@ -106,16 +106,16 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
 
   it('finishes the rebuild if another instance crashed right after uploading the new source code', async () => {
     const counter = createCountingProjection()
-    const before = await bench.startInstance(counter.definition)
+    const before = await workbench.startInstance(counter.definition)
     await appendCountedEvents(before, counter, 'a', 2)
     await expect.poll(() => readEmittedCounts(before, counter.stream('a')), pollOptions).toEqual([1, 2])
-    const rawClient = bench.openRawClient()
+    const rawClient = workbench.openRawClient()
     const { name } = counter.definition
     await rawClient.disableProjection(name)
     await rawClient.updateProjection(name, `// room-ledger projection ${name}, version 2\n${counter.define(2, 'second').source}`, {
       emitEnabled: true,
     })
-    const after = await bench.startInstance(counter.define(2, 'second'))
+    const after = await workbench.startInstance(counter.define(2, 'second'))
     expect(after.logMessages).toEqual(['reset', 'enable'].map((step) => `Deploying projection ${name}: completed the ${step} step`))
     await expect
       .poll(() => readEmittedEntries(after, counter.stream('a')), pollOptions)
@@ -124,21 +124,21 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
 
   it('reports a disabled projection as Stopped, and enables it at startup', async () => {
     const counter = createCountingProjection()
-    const before = await bench.startInstance(counter.definition)
-    await bench.openRawClient().disableProjection(counter.definition.name)
+    const before = await workbench.startInstance(counter.definition)
+    await workbench.openRawClient().disableProjection(counter.definition.name)
     await expect.poll(async () => (await before.projections.status())[0]?.status, pollOptions).toBe('Stopped')
-    const after = await bench.startInstance(counter.definition)
+    const after = await workbench.startInstance(counter.definition)
     await expect.poll(async () => (await after.projections.status())[0]?.status, pollOptions).toBe('Running')
   })
 
   it('reports a missing projection as not deployed, and recreates it at startup', async () => {
     const counter = createCountingProjection()
-    const instance = await bench.openInstance(counter.definition)
+    const instance = await workbench.openInstance(counter.definition)
     expect(await instance.projections.status()).toMatchObject([
       { status: 'Stopped', stateReason: 'the projection is not deployed', epoch: 0 },
     ])
     await instance.projections.start()
-    const rawClient = bench.openRawClient()
+    const rawClient = workbench.openRawClient()
     await rawClient.disableProjection(counter.definition.name)
     await rawClient.deleteProjection(counter.definition.name)
     await expect.poll(async () => (await instance.projections.status())[0]?.stateReason, pollOptions).toBe('the projection is not deployed')

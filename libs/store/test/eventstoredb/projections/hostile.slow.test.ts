@@ -16,7 +16,7 @@ interface Room {
   readonly events: readonly EventToAppend[]
 }
 
-const rooms = (): Room[] =>
+const createHostileRooms = (): Room[] =>
   hostileCases.map(({ what, events }, index) => ({
     id: String(index),
     what,
@@ -29,57 +29,60 @@ const rooms = (): Room[] =>
   }))
 
 /** Returns the embedded engine's entries for a room. The projection is restarted after each event. */
-const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }: Room): unknown[] => {
-  const run = createProjectionRunner(source, name)
+const getEmbeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }: Room): unknown[] => {
+  const runner = createProjectionRunner(source, name)
   for (const event of events) {
-    run.feed({ ...event, stream: `room-${id}` })
-    run.restart()
+    runner.feed({ ...event, stream: `room-${id}` })
+    runner.restart()
   }
-  return run.emitted.map(({ type, data }) => ({ type, data }))
+  return runner.emitted.map(({ type, data }) => ({ type, data }))
 }
 
 describe.each(esdbTestServers)('projecting malicious event content on $name', (engine) => {
-  const bench = useProjectionWorkbench(engine.use())
+  const workbench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('hostile events'))
 
   it.each(projectionDefinitions.map((definition) => [definition.name, definition] as const))(
     "runs %s without faults and matches the embedded engine's output, even after a restart",
     async (_, definition) => {
       const { definition: isolated, streamOf, outputOf } = isolateProjection(definition)
-      const instance = await bench.startInstance(isolated)
-      /** The server allows 250 ms of wall-clock time per event, so a busy machine can cause a fault. Retry then, as the service does. */
-      const status = async () => {
-        const [found] = await instance.projections.status()
-        if (/took too long/.test(found?.stateReason ?? '')) {
+      const instance = await workbench.startInstance(isolated)
+      /**
+       * The server allows 250 ms of wall-clock time per event, so a busy machine can cause a fault. In that case, re-enable the
+       * projection, as the service does.
+       */
+      const getStatus = async () => {
+        const [status] = await instance.projections.status()
+        if (/took too long/.test(status?.stateReason ?? '')) {
           await instance.projections.enable(isolated.name)
         }
-        return found
+        return status
       }
-      const running = async (): Promise<void> => {
-        await expect.poll(status, pollOptions).toMatchObject({ status: 'Running', stateReason: null, caughtUp: true })
+      const waitUntilCaughtUp = async (): Promise<void> => {
+        await expect.poll(getStatus, pollOptions).toMatchObject({ status: 'Running', stateReason: null, caughtUp: true })
       }
-      const hostile = rooms()
-      const half = ({ events }: Room): number => Math.ceil(events.length / 2)
+      const rooms = createHostileRooms()
+      const getMidpoint = ({ events }: Room): number => Math.ceil(events.length / 2)
       const append = async ({ id }: Room, events: readonly EventToAppend[]): Promise<void> => {
         for (const event of events) {
           await instance.store.append(streamOf(id), [event], 'any')
         }
       }
 
-      for (const room of hostile) {
-        await append(room, room.events.slice(0, half(room)))
+      for (const room of rooms) {
+        await append(room, room.events.slice(0, getMidpoint(room)))
       }
-      await running()
-      const rawClient = bench.openRawClient()
+      await waitUntilCaughtUp()
+      const rawClient = workbench.openRawClient()
       await rawClient.disableProjection(isolated.name)
       await rawClient.enableProjection(isolated.name)
-      for (const room of hostile) {
-        await append(room, room.events.slice(half(room)))
+      for (const room of rooms) {
+        await append(room, room.events.slice(getMidpoint(room)))
       }
-      await running()
+      await waitUntilCaughtUp()
 
-      for (const room of hostile) {
-        const expected = embeddedEntries(definition, room)
+      for (const room of rooms) {
+        const expected = getEmbeddedEntries(definition, room)
         const stream = outputOf(room.id)
         await expect
           .poll(async () => (await readEmittedEntries(instance, stream)).length, { ...pollOptions, message: room.what })

@@ -12,8 +12,8 @@ export const isolateProjection = ({ name, source, version, emits }: ProjectionDe
     name: `${name}-${tag}`,
     version,
     emits,
-    source: replaced(
-      replaced(replaced(source, "indexOf('room-')", `indexOf('${tag}-')`), "fromCategory('room')", `fromCategory('${tag}')`),
+    source: replaceOnce(
+      replaceOnce(replaceOnce(source, "indexOf('room-')", `indexOf('${tag}-')`), "fromCategory('room')", `fromCategory('${tag}')`),
       'emit(category + ',
       `emit(category + '${tag}' + `,
     ),
@@ -28,9 +28,9 @@ export const isolateProjection = ({ name, source, version, emits }: ProjectionDe
 }
 export type IsolatedProjection = ReturnType<typeof isolateProjection>
 
-const replaced = (text: string, part: string, by: string): string => {
-  if (text.split(part).length !== 2) {
-    throw new Error(`Expected the source to contain ${part} exactly once`)
+const replaceOnce = (text: string, search: string, replacement: string): string => {
+  if (text.split(search).length !== 2) {
+    throw new Error(`Expected the source to contain ${search} exactly once`)
   }
-  return text.replace(part, () => by)
+  return text.replace(search, () => replacement)
 }

@@ -10,10 +10,10 @@ import {
   type DeploymentTarget,
 } from '../../../src/eventstoredb/projections/plan.js'
 
-const queryFor = (version: number, source = 'text') => addVersionHeader({ name: 'p', version, source, emits: true })
-const targetFor = (version: number, source?: string): DeploymentTarget => ({ query: queryFor(version, source), version, emits: true })
-const record = (version: number, overrides: Partial<ProjectionRecord> = {}): ProjectionRecord => ({
-  query: queryFor(version),
+const createQuery = (version: number, source = 'text') => addVersionHeader({ name: 'p', version, source, emits: true })
+const createTarget = (version: number, source?: string): DeploymentTarget => ({ query: createQuery(version, source), version, emits: true })
+const createRecord = (version: number, overrides: Partial<ProjectionRecord> = {}): ProjectionRecord => ({
+  query: createQuery(version),
   epoch: -1,
   enabled: true,
   emitEnabled: true,
@@ -24,38 +24,34 @@ const record = (version: number, overrides: Partial<ProjectionRecord> = {}): Pro
 describe('planDeploymentStep', () => {
   it.each<[string, ProjectionRecord[], DeploymentStep]>([
     ['no projection', [], 'create'],
-    ['the target version', [record(2)], 'leave'],
-    ['the target version, disabled', [record(2), record(2, { enabled: false })], 'enable'],
-    ['the same version with a different source', [record(2, { query: queryFor(2, 'other') })], 'update'],
-    ['the same source with emitting disabled', [record(2, { emitEnabled: false })], 'update'],
-    ['a source without a version header', [record(0, { query: 'fromAll()' })], 'disable'],
-    ['an older version that is running', [record(1)], 'disable'],
-    ['an older version that is disabled', [record(1), record(1, { enabled: false })], 'update'],
-    ['the new source with the old state, disabled', [record(1), record(2, { enabled: false })], 'reset'],
-    ['the new source with the old state, running', [record(1), record(2)], 'reset'],
-    ['the new source after a reset', [record(1), record(2), record(2, { epoch: 3, enabled: false })], 'enable'],
-    ['a newer version', [record(3)], 'leave'],
-    ['a newer version that is disabled', [record(3, { enabled: false })], 'enable'],
-    ['a newer version that has not been reset yet', [record(1), record(3, { enabled: false })], 'reset'],
-    ['a deleted projection', [record(2), record(2, { deleted: true })], 'create'],
-    ['a projection that was deleted and recreated', [record(1), record(1, { deleted: true }), record(2)], 'leave'],
+    ['the target version', [createRecord(2)], 'leave'],
+    ['the target version, disabled', [createRecord(2), createRecord(2, { enabled: false })], 'enable'],
+    ['the same version with a different source', [createRecord(2, { query: createQuery(2, 'other') })], 'update'],
+    ['the same source with emitting disabled', [createRecord(2, { emitEnabled: false })], 'update'],
+    ['a source without a version header', [createRecord(0, { query: 'fromAll()' })], 'disable'],
+    ['an older version that is running', [createRecord(1)], 'disable'],
+    ['an older version that is disabled', [createRecord(1), createRecord(1, { enabled: false })], 'update'],
+    ['the new source with the old state, disabled', [createRecord(1), createRecord(2, { enabled: false })], 'reset'],
+    ['the new source with the old state, running', [createRecord(1), createRecord(2)], 'reset'],
+    ['the new source after a reset', [createRecord(1), createRecord(2), createRecord(2, { epoch: 3, enabled: false })], 'enable'],
+    ['a newer version', [createRecord(3)], 'leave'],
+    ['a newer version that is disabled', [createRecord(3, { enabled: false })], 'enable'],
+    ['a newer version that has not been reset yet', [createRecord(1), createRecord(3, { enabled: false })], 'reset'],
+    ['a deleted projection', [createRecord(2), createRecord(2, { deleted: true })], 'create'],
+    ['a projection that was deleted and recreated', [createRecord(1), createRecord(1, { deleted: true }), createRecord(2)], 'leave'],
   ])('chooses the right step when the server has %s', (_, records, step) => {
-    expect(planDeploymentStep(records, targetFor(2))).toBe(step)
+    expect(planDeploymentStep(records, createTarget(2))).toBe(step)
   })
 
   it('converges on the newest version, even if instances of different releases crash at any step', () => {
-    const apply = (
-      records: readonly ProjectionRecord[],
-      step: DeploymentStep,
-      { query: text, emits }: DeploymentTarget,
-    ): ProjectionRecord[] => {
+    const apply = (records: readonly ProjectionRecord[], step: DeploymentStep, { query, emits }: DeploymentTarget): ProjectionRecord[] => {
       const last = records.at(-1)
-      const base: ProjectionRecord = last ?? record(0)
+      const base: ProjectionRecord = last ?? createRecord(0)
       if (step === 'create') {
-        return [...records, { query: text, epoch: -1, enabled: true, emitEnabled: emits, deleted: false }]
+        return [...records, { query, epoch: -1, enabled: true, emitEnabled: emits, deleted: false }]
       }
       if (step === 'update') {
-        return [...records, { ...base, query: text, emitEnabled: emits }]
+        return [...records, { ...base, query, emitEnabled: emits }]
       }
       if (step === 'reset') {
         return [...records, { ...base, epoch: records.length }]
@@ -72,14 +68,14 @@ describe('planDeploymentStep', () => {
         let records: ProjectionRecord[] = []
         for (const { version, source, steps } of deployments) {
           for (let i = 0; i < steps; i += 1) {
-            const step = planDeploymentStep(records, targetFor(version, source))
+            const step = planDeploymentStep(records, createTarget(version, source))
             if (step === 'leave') {
               break
             }
-            records = apply(records, step, targetFor(version, source))
+            records = apply(records, step, createTarget(version, source))
           }
         }
-        const finalTarget = targetFor(version, 'c')
+        const finalTarget = createTarget(version, 'c')
         let stepCount = 0
         for (let step = planDeploymentStep(records, finalTarget); step !== 'leave'; step = planDeploymentStep(records, finalTarget)) {
           records = apply(records, step, finalTarget)
@@ -87,18 +83,20 @@ describe('planDeploymentStep', () => {
           expect(stepCount).toBeLessThan(6)
         }
         const last = records.at(-1)!
-        const newest = Math.max(version, ...records.map(({ query }) => parseProjectionVersion(query)))
-        expect(parseProjectionVersion(last.query)).toBe(newest)
+        const newestVersion = Math.max(version, ...records.map(({ query }) => parseProjectionVersion(query)))
+        expect(parseProjectionVersion(last.query)).toBe(newestVersion)
         expect(last.enabled).toBe(true)
-        expect(parseProjectionVersion(records.find(({ epoch }) => epoch === last.epoch)!.query)).toBe(newest)
+        expect(parseProjectionVersion(records.find(({ epoch }) => epoch === last.epoch)!.query)).toBe(newestVersion)
       }),
       { numRuns: 1000 },
     )
   })
 
   it('increments the epoch count on each projection reset, and restarts the count when the projection is recreated', () => {
-    expect(countEpochs([record(1), record(1, { enabled: false }), record(1, { epoch: 2 }), record(1, { epoch: 5 })])).toBe(3)
-    expect(countEpochs([record(1), record(1, { epoch: 2, deleted: true }), record(1)])).toBe(1)
+    expect(
+      countEpochs([createRecord(1), createRecord(1, { enabled: false }), createRecord(1, { epoch: 2 }), createRecord(1, { epoch: 5 })]),
+    ).toBe(3)
+    expect(countEpochs([createRecord(1), createRecord(1, { epoch: 2, deleted: true }), createRecord(1)])).toBe(1)
   })
 })
 

@@ -80,7 +80,7 @@ describe('the handling of a rejected projection request', () => {
 })
 
 describe('reading projection output', () => {
-  const entry = (revision: number, marker: string): RecordedEvent => ({
+  const createEntry = (revision: number, marker: string): RecordedEvent => ({
     id: `e${revision}`,
     type: 'Entry',
     data: {},
@@ -89,11 +89,11 @@ describe('reading projection output', () => {
     revision,
     position: 0n,
   })
-  const emittedBy = (stored: RecordedEvent[], epoch: number | undefined): Projections['readEmitted'] => {
+  const createEmittedReader = (storedEntries: RecordedEvent[], epoch: number | undefined): Projections['readEmitted'] => {
     const reader = {
       async *stream(_: string, { direction = 'forwards', from, limit = Infinity }: Parameters<EsdbReader['stream']>[1]) {
         const forwards = direction === 'forwards'
-        const ordered = forwards ? stored : stored.toReversed()
+        const ordered = forwards ? storedEntries : storedEntries.toReversed()
         const visible = ordered.filter(({ revision }) => from === undefined || (forwards ? revision >= from : revision <= from))
         for (const event of visible.slice(0, limit)) {
           yield event
@@ -102,44 +102,44 @@ describe('reading projection output', () => {
     } as EsdbReader
     return (stream, options) => readEmitted(reader, async (id) => (id === 6 ? epoch : undefined), stream, options)
   }
-  const read = (stored: RecordedEvent[], epoch: number | undefined, options?: ReadEmittedOptions): Promise<EmittedEvent[]> =>
-    Array.fromAsync(emittedBy(stored, epoch)('s', options))
-  const revisions = async (...given: Parameters<typeof read>) => (await read(...given)).map(({ revision }) => revision)
-  const both = [entry(3, '6:-1:0:4'), entry(4, '6:-1:0:4'), entry(5, '6:2:2:4'), entry(6, '6:2:3:4')]
+  const read = (storedEntries: RecordedEvent[], epoch: number | undefined, options?: ReadEmittedOptions): Promise<EmittedEvent[]> =>
+    Array.fromAsync(createEmittedReader(storedEntries, epoch)('s', options))
+  const readRevisions = async (...args: Parameters<typeof read>) => (await read(...args)).map(({ revision }) => revision)
+  const entriesAcrossReset = [createEntry(3, '6:-1:0:4'), createEntry(4, '6:-1:0:4'), createEntry(5, '6:2:2:4'), createEntry(6, '6:2:3:4')]
 
   it("strips the server's internal metadata", async () => {
-    expect(await read([entry(0, '6:-1:0:4')], -1)).toEqual([
+    expect(await read([createEntry(0, '6:-1:0:4')], -1)).toEqual([
       { id: 'e0', type: 'Entry', data: {}, metadata: { $causedBy: 'x' }, stream: 's', revision: 0 },
     ])
   })
   it('hides entries from before a projection reset when reading forward, backward, or with a limit', async () => {
-    expect(await revisions(both, 2)).toEqual([5, 6])
-    expect(await revisions(both, 2, { limit: 1 })).toEqual([5])
-    expect(await revisions(both, 2, { from: 4, limit: 2 })).toEqual([5, 6])
-    expect(await revisions(both, 2, { direction: 'backwards' })).toEqual([6, 5])
-    expect(await revisions(both, 2, { direction: 'backwards', from: 4 })).toEqual([])
-    expect(await revisions(both.slice(0, 2), 2)).toEqual([])
+    expect(await readRevisions(entriesAcrossReset, 2)).toEqual([5, 6])
+    expect(await readRevisions(entriesAcrossReset, 2, { limit: 1 })).toEqual([5])
+    expect(await readRevisions(entriesAcrossReset, 2, { from: 4, limit: 2 })).toEqual([5, 6])
+    expect(await readRevisions(entriesAcrossReset, 2, { direction: 'backwards' })).toEqual([6, 5])
+    expect(await readRevisions(entriesAcrossReset, 2, { direction: 'backwards', from: 4 })).toEqual([])
+    expect(await readRevisions(entriesAcrossReset.slice(0, 2), 2)).toEqual([])
   })
   it('never mixes entries from before and after a reset, even if the cache is stale', async () => {
-    expect(await revisions(both, -1)).toEqual([3, 4])
-    expect(await revisions(both, -1, { direction: 'backwards' })).toEqual([6, 5])
+    expect(await readRevisions(entriesAcrossReset, -1)).toEqual([3, 4])
+    expect(await readRevisions(entriesAcrossReset, -1, { direction: 'backwards' })).toEqual([6, 5])
   })
   it('returns only the entries emitted since the last reset, for any range of source events', async () => {
-    const sources = [0, 1, 2, 4, 5, 9, 10]
-    const stored = [...sources.slice(0, 5), ...sources].map((revision, place) => ({
-      ...entry(place, place < 5 ? '6:-1:0:4' : '6:2:0:4'),
+    const sourceRevisions = [0, 1, 2, 4, 5, 9, 10]
+    const storedEntries = [...sourceRevisions.slice(0, 5), ...sourceRevisions].map((revision, index) => ({
+      ...createEntry(index, index < 5 ? '6:-1:0:4' : '6:2:0:4'),
       data: { revision },
     }))
     for (let from = 0; from < 12; from += 1) {
       for (let to = from; to <= 12; to += 1) {
-        const events = Array.from({ length: to - from }, (_, index) => entry(from + index, ''))
-        const found = await readEmittedFor(emittedBy(stored, 2), 's', events)
-        expect(found).toEqual(sources.filter((revision) => revision >= from && revision < to).map((revision) => ({ revision })))
+        const events = Array.from({ length: to - from }, (_, index) => createEntry(from + index, ''))
+        const entries = await readEmittedFor(createEmittedReader(storedEntries, 2), 's', events)
+        expect(entries).toEqual(sourceRevisions.filter((revision) => revision >= from && revision < to).map((revision) => ({ revision })))
       }
     }
   })
   it("hides entries that were not emitted by the ledger's projections", async () => {
-    expect(await revisions([entry(0, '9:-1:0:4'), entry(1, 'nonsense')], -1)).toEqual([])
+    expect(await readRevisions([createEntry(0, '9:-1:0:4'), createEntry(1, 'nonsense')], -1)).toEqual([])
     expect(parseEpochMarker(undefined)).toBeUndefined()
   })
 })

@@ -14,13 +14,13 @@ export interface ProjectionTestInstance {
 }
 
 /** Creates a uniquely named projection that counts the events of each room. Each entry includes `by`, to show which source emitted it. */
-export const createCountingProjection = (version = 1, by = 'first', change: (source: string) => string = (source) => source) => {
+export const createCountingProjection = (version = 1, by = 'first', transformSource: (source: string) => string = (source) => source) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
-  const define = (version: number, by: string, change: (source: string) => string = (source) => source): ProjectionDefinition => ({
+  const define = (version: number, by: string, transformSource: (source: string) => string = (source) => source): ProjectionDefinition => ({
     name: `counting-${tag}`,
     version,
     emits: true,
-    source: change(`
+    source: transformSource(`
       fromCategory('${tag}').foreachStream().when({
         $init: () => ({ n: 0 }),
         Happened: (state, event) => {
@@ -30,34 +30,34 @@ export const createCountingProjection = (version = 1, by = 'first', change: (sou
         },
       })`),
   })
-  return { tag, definition: define(version, by, change), define, stream: (room: string) => `counted${tag}-${room}` }
+  return { tag, definition: define(version, by, transformSource), define, stream: (room: string) => `counted${tag}-${room}` }
 }
 export type CountingProjection = ReturnType<typeof createCountingProjection>
 
 /** Opens service instances and raw clients on one server, and closes them after each test. */
 export const useProjectionWorkbench = (server: { readonly url: string }) => {
-  const open: { close(): Promise<unknown> }[] = []
+  const resources: { close(): Promise<unknown> }[] = []
   afterEach(async () => {
-    for (const each of open.splice(0).toReversed()) {
-      await each.close()
+    for (const resource of resources.splice(0).toReversed()) {
+      await resource.close()
     }
   })
-  const instance = async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
+  const openInstance = async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
-    open.push(store)
+    resources.push(store)
     const logMessages: string[] = []
     return { store, logMessages, projections: projections([definition], { check: checkDefinition, logger: collectMessages(logMessages) }) }
   }
   return {
-    openInstance: instance,
+    openInstance,
     startInstance: async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
-      const opened = await instance(definition)
-      await opened.projections.start()
-      return opened
+      const instance = await openInstance(definition)
+      await instance.projections.start()
+      return instance
     },
     openRawClient: (): EventStoreDBClient => {
       const client = EventStoreDBClient.connectionString(server.url)
-      open.push({ close: () => client.dispose() })
+      resources.push({ close: () => client.dispose() })
       return client
     },
   }
@@ -67,10 +67,10 @@ export const appendCountedEvents = async (
   { store }: ProjectionTestInstance,
   { tag }: CountingProjection,
   room: string,
-  times: number,
+  count: number,
   data = {},
 ): Promise<void> => {
-  const events = Array.from({ length: times }, () => ({ id: randomUUID(), type: 'Happened', data: { room, ...data }, metadata: {} }))
+  const events = Array.from({ length: count }, () => ({ id: randomUUID(), type: 'Happened', data: { room, ...data }, metadata: {} }))
   await store.append(`${tag}-${room}`, events, 'any')
 }
 
@@ -79,11 +79,11 @@ export const readEmittedEntries = async (
   stream: string,
   options = {},
 ): Promise<EmittedEvent[]> => {
-  const all: EmittedEvent[] = []
+  const entries: EmittedEvent[] = []
   for await (const entry of projections.readEmitted(stream, options)) {
-    all.push(entry)
+    entries.push(entry)
   }
-  return all
+  return entries
 }
 export const readEmittedCounts = async (instance: ProjectionTestInstance, stream: string): Promise<unknown[]> =>
   (await readEmittedEntries(instance, stream)).map(({ data }) => (data as { n: number }).n)
