@@ -25,16 +25,16 @@ describe('the access log', () => {
   afterAll(() => world.close())
 
   /** Sends a request with a unique request ID, and returns the response and the entries recorded for that ID. */
-  const recordsOf = async (ask: (requestId: string) => PromiseLike<{ status: number }>) => {
+  const sendAndReadEntries = async (sendRequest: (requestId: string) => PromiseLike<{ status: number }>) => {
     const requestId = randomUUID()
-    const { status } = await ask(requestId)
+    const { status } = await sendRequest(requestId)
     const events = (await world.store.events(stream)).filter(({ data }) => data['requestId'] === requestId)
     return { requestId, status, events }
   }
   const get = (url: string) => (requestId: string) => world.api('get', url).set('X-Request-Id', requestId)
 
   it('records an audit request in a separate stream, with its requester, call, filter, time, and request ID', async () => {
-    const { requestId, status, events } = await recordsOf((id) => get(`${path}?limit=3`)(id).set('On-Behalf-Of', 'Erika M.'))
+    const { requestId, status, events } = await sendAndReadEntries((id) => get(`${path}?limit=3`)(id).set('On-Behalf-Of', 'Erika M.'))
     expect(status).toBe(200)
     expect(events).toEqual([
       {
@@ -71,18 +71,18 @@ describe('the access log', () => {
     for (const id of ids) {
       await get('/v1/projections')(id).expect(200)
     }
-    const own = randomUUID()
-    await get(`${path}?limit=1`)(own).expect(200)
+    const previousRequestId = randomUUID()
+    await get(`${path}?limit=1`)(previousRequestId).expect(200)
     const first = (await world.api('get', `${path}?limit=2`).expect(200)).body
-    expect(first.items.map(({ requestId }: { requestId: string }) => requestId)).toEqual([own, ids[4]])
-    const seen: string[] = first.items.map(({ requestId }: { requestId: string }) => requestId)
+    expect(first.items.map(({ requestId }: { requestId: string }) => requestId)).toEqual([previousRequestId, ids[4]])
+    const listedIds: string[] = first.items.map(({ requestId }: { requestId: string }) => requestId)
     let cursor = first.nextCursor
     for (let page = 0; page < 2; page += 1) {
       const { items, nextCursor } = (await world.api('get', `${path}?limit=2&cursor=${cursor}`).expect(200)).body
-      seen.push(...items.map(({ requestId }: { requestId: string }) => requestId))
+      listedIds.push(...items.map(({ requestId }: { requestId: string }) => requestId))
       cursor = nextCursor
     }
-    expect(seen).toEqual([own, ...ids.toReversed()])
+    expect(listedIds).toEqual([previousRequestId, ...ids.toReversed()])
     expect(first.items[1]).toEqual({
       at: expect.stringMatching(/Z$/),
       by: { kind: 'apiKey', id: 'all' },
@@ -117,13 +117,13 @@ describe('the access log', () => {
       ).body
       return items.map(({ call, by, status }: AccessItem) => [call, by.id, status])
     }
-    const look = ['POST /v1/rooms/{roomId}/reconcile', 'all', null]
-    const refused = ['GET /v1/audit/anomalies', 'reader', 403]
-    expect(await list({ roomId: 'asked/about' })).toEqual([['GET /v1/audit/anomalies', 'all', 200], refused, look])
-    expect(await list({ by: 'reader' })).toEqual([refused])
-    expect(await list({ onBehalfOf: 'Erika M.' })).toEqual([look])
+    const reconcileEntry = ['POST /v1/rooms/{roomId}/reconcile', 'all', null]
+    const rejectedEntry = ['GET /v1/audit/anomalies', 'reader', 403]
+    expect(await list({ roomId: 'asked/about' })).toEqual([['GET /v1/audit/anomalies', 'all', 200], rejectedEntry, reconcileEntry])
+    expect(await list({ by: 'reader' })).toEqual([rejectedEntry])
+    expect(await list({ onBehalfOf: 'Erika M.' })).toEqual([reconcileEntry])
     expect(await list({ onBehalfOf: 'Erika M.', by: 'reader' })).toEqual([])
-    expect(await list({ by: 'reader', from: undefined, to: from })).not.toContainEqual(refused)
+    expect(await list({ by: 'reader', from: undefined, to: from })).not.toContainEqual(rejectedEntry)
   })
 
   it('exports all matching entries as CSV that is safe to open in a spreadsheet', async () => {
@@ -131,17 +131,17 @@ describe('the access log', () => {
     const { text, headers } = await world.api('get', `${path}?format=csv&onBehalfOf=${encodeURIComponent('=1+1')}`).expect(200)
     expect(headers['content-type']).toMatch(/^text\/csv; charset=utf-8/)
     expect(headers['content-disposition']).toBe('attachment; filename="room-ledger-access-log.csv"')
-    const [head, line, end, ...more] = text.split('\r\n')
-    expect([head, end, more]).toEqual(['at,by,byKind,onBehalfOf,call,path,filter,status,requestId,eventId,cut', '', []])
+    const [header, line, end, ...extraLines] = text.split('\r\n')
+    expect([header, end, extraLines]).toEqual(['at,by,byKind,onBehalfOf,call,path,filter,status,requestId,eventId,cut', '', []])
     expect(line).toMatch(/^\S+Z,all,apiKey,'=1\+1,GET \/v1\/projections,\/v1\/projections,\{\},200,\S+,[0-9a-f-]{36},false$/)
-    const two = await world.api('get', `${path}?format=csv&limit=2`).expect(200)
-    expect(two.text.split('\r\n')).toHaveLength(4)
+    const limitedExport = await world.api('get', `${path}?format=csv&limit=2`).expect(200)
+    expect(limitedExport.text.split('\r\n')).toHaveLength(4)
   })
 
   it('records repeated and concurrent requests as separate entries', async () => {
-    const { events } = await recordsOf(async (id) => {
-      const answers = await Promise.all([1, 2, 3, 4, 5].map(() => get('/v1/quarantine')(id)))
-      return answers[0]!
+    const { events } = await sendAndReadEntries(async (id) => {
+      const responses = await Promise.all([1, 2, 3, 4, 5].map(() => get('/v1/quarantine')(id)))
+      return responses[0]!
     })
     expect(events).toHaveLength(5)
     expect(new Set(events.map(({ id }) => id)).size).toBe(5)
@@ -156,15 +156,17 @@ describe('the access log', () => {
     ['a replay of a nonexistent callback', '/v1/quarantine/0e8e1f0e-0000-4000-8000-000000000000/replay', 404],
   ])('rejects %s and still records the request', async (_, url, expected) => {
     const method = url.endsWith('replay') ? 'post' : 'get'
-    const { status, events } = await recordsOf((id) => world.api(method, url).set('X-Request-Id', id))
+    const { status, events } = await sendAndReadEntries((id) => world.api(method, url).set('X-Request-Id', id))
     expect([status, events.map(({ data }) => data['status'])]).toEqual([expected, [method === 'get' ? expected : undefined]])
   })
 
   it('records a request whose credential lacks the required scope, but not a request with a missing or invalid credential', async () => {
-    const anonymous = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id))
-    const wrong = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'))
-    const reader = await recordsOf((id) => world.reader('get', path).set('X-Request-Id', id))
-    expect([anonymous, wrong, reader].map(({ status, events }) => [status, events.length])).toEqual([
+    const anonymous = await sendAndReadEntries((id) => world.anonymous.get(path).set('X-Request-Id', id))
+    const wrongKey = await sendAndReadEntries((id) =>
+      world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'),
+    )
+    const reader = await sendAndReadEntries((id) => world.reader('get', path).set('X-Request-Id', id))
+    expect([anonymous, wrongKey, reader].map(({ status, events }) => [status, events.length])).toEqual([
       [401, 0],
       [401, 0],
       [403, 1],
@@ -173,29 +175,29 @@ describe('the access log', () => {
   })
 
   it('records at most 100 rejected requests per minute for one credential', async () => {
-    const { events } = await recordsOf(async (id) => {
-      const answers = await Promise.all(Array.from({ length: 120 }, () => world.reader('get', path).set('X-Request-Id', id)))
-      expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([403]))
-      return answers[0]!
+    const { events } = await sendAndReadEntries(async (id) => {
+      const responses = await Promise.all(Array.from({ length: 120 }, () => world.reader('get', path).set('X-Request-Id', id)))
+      expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([403]))
+      return responses[0]!
     })
     expect(events.length).toBeLessThanOrEqual(100)
   })
 
-  it('does not record requests that need other scopes', async () => {
+  it('does not record requests to endpoints that need neither the audit:read nor the admin scope', async () => {
     for (const url of ['/v1/rooms', '/v1/events', '/v1/consumers', '/metrics', '/health/ready']) {
-      expect((await recordsOf(get(url))).events).toEqual([])
+      expect((await sendAndReadEntries(get(url))).events).toEqual([])
     }
   })
 
   it('does not store a secret that was sent in the wrong place', async () => {
-    const { events, status } = await recordsOf(get(`${path}?access_token=${world.secret}&limit=5${world.secret}&cursor=x`))
+    const { events, status } = await sendAndReadEntries(get(`${path}?access_token=${world.secret}&limit=5${world.secret}&cursor=x`))
     expect(status).toBe(400)
     expect(events[0]!.data['query']).toEqual({ access_token: '[redacted]', limit: '[redacted]', cursor: 'x' })
     expect(JSON.stringify(events.map(({ data, metadata }) => [data, metadata]))).not.toContain(world.secret)
   })
 
   it('truncates a very long query string and marks the entry as truncated', async () => {
-    const { events } = await recordsOf(get(`${path}?cursor=${'x'.repeat(9000)}`))
+    const { events } = await sendAndReadEntries(get(`${path}?cursor=${'x'.repeat(9000)}`))
     expect(events[0]!.data).toMatchObject({ cut: true, query: { cursor: 'x'.repeat(500) } })
     const { items } = (await world.api('get', `${path}?limit=1`)).body
     expect(items[0]).toMatchObject({ cut: true })
@@ -206,7 +208,7 @@ describe('the access log', () => {
     // The first reconciliation check records the fields that no callback reports.
     await steps.reconcile('looked-into').expect(200)
     const before = (await world.store.events('room-looked-into')).length
-    const { events, status } = await recordsOf((id) => steps.reconcile('looked-into').set('X-Request-Id', id))
+    const { events, status } = await sendAndReadEntries((id) => steps.reconcile('looked-into').set('X-Request-Id', id))
     expect([status, events.map(({ data }) => data['path'])]).toEqual([200, ['/v1/rooms/looked-into/reconcile']])
     expect(events[0]!.data).toMatchObject({ method: 'POST', route: '/v1/rooms/{roomId}/reconcile' })
     expect((await world.store.events('room-looked-into')).length).toBe(before)
@@ -230,7 +232,7 @@ describe('the access log', () => {
   })
 
   it('keeps its entries and adds new ones after a restart', async () => {
-    const { requestId } = await recordsOf(get('/v1/projections'))
+    const { requestId } = await sendAndReadEntries(get('/v1/projections'))
     await world.restart()
     const { items } = (await world.api('get', `${path}?limit=1`).expect(200)).body
     expect(items[0]).toMatchObject({ requestId })
@@ -242,7 +244,9 @@ describe('the access log', () => {
       [world.secret]: ['rooms:read', 'rooms:command', 'audit:read', 'admin'],
     })
     await world.restart({ METRICS_SCOPE: 'admin', API_KEYS_FILE: file })
-    const scrape = await recordsOf((id) => world.anonymous.get('/metrics').set('Authorization', 'Bearer scraper').set('X-Request-Id', id))
+    const scrape = await sendAndReadEntries((id) =>
+      world.anonymous.get('/metrics').set('Authorization', 'Bearer scraper').set('X-Request-Id', id),
+    )
     expect([scrape.status, scrape.events.length]).toEqual([200, 0])
     await world.restart()
   })
@@ -256,37 +260,41 @@ if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
       const steps = stepsIn(world)
       try {
         await steps.create('not-looked-into').set('Prefer', 'wait=10').expect(200)
-        const looks = async () => {
+        const countVendorReads = async () => {
           const { text } = await world.anonymous.get('/metrics')
           return Number(/^room_ledger_vendor_calls_total\{api="get_room_info",outcome="ok"\} (\d+)/m.exec(text)?.[1] ?? 0)
         }
-        const before = await looks()
-        const release = await takeAway(world)
+        const before = await countVendorReads()
+        const release = await makeStoreUnavailable(world)
         const { status, body, headers } = await steps.reconcile('not-looked-into')
         expect([status, body.type, headers['retry-after']]).toEqual([503, '/problems/store-unavailable', expect.any(String)])
-        expect(await looks()).toBe(before)
-        const shown = await world.api('get', '/v1/keys')
-        expect([shown.status, shown.body.type, shown.body.items]).toEqual([503, '/problems/store-unavailable', undefined])
+        expect(await countVendorReads()).toBe(before)
+        const keysResponse = await world.api('get', '/v1/keys')
+        expect([keysResponse.status, keysResponse.body.type, keysResponse.body.items]).toEqual([
+          503,
+          '/problems/store-unavailable',
+          undefined,
+        ])
         if (!release) {
           return
         }
         release()
         expect((await steps.reconcile('not-looked-into')).status).toBe(200)
-        expect(await looks()).toBe(before + 1)
+        expect(await countVendorReads()).toBe(before + 1)
       } finally {
         await world.close()
       }
     })
 
     /** @returns A function that makes the store available again, if that is possible. */
-    const takeAway = async (world: World): Promise<(() => void) | undefined> => {
+    const makeStoreUnavailable = async (world: World): Promise<(() => void) | undefined> => {
       if (engineUnderTest === 'eventstoredb') {
         await world.store.close()
         return undefined
       }
-      const other = new DatabaseSync(world.store.url.slice('sqlite:'.length))
-      other.exec('BEGIN IMMEDIATE')
-      return () => other.close()
+      const lockingConnection = new DatabaseSync(world.store.url.slice('sqlite:'.length))
+      lockingConnection.exec('BEGIN IMMEDIATE')
+      return () => lockingConnection.close()
     }
   })
 }

@@ -11,28 +11,38 @@ describe('the anomalies endpoint', () => {
   const start = Date.now() - 300_000
   const iso = (ms: number): string => new Date(start + ms).toISOString()
 
-  const tell = async (command: string, ms: number, body: object): Promise<void> => {
-    const told = { CallbackCommand: `Live.${command}`, EventTime: start + ms, ...body }
-    await world.callback(told, { query: { OptPlatform: 'iOS' } }).expect(200)
+  const sendCallback = async (command: string, ms: number, body: object): Promise<void> => {
+    const callback = { CallbackCommand: `Live.${command}`, EventTime: start + ms, ...body }
+    await world.callback(callback, { query: { OptPlatform: 'iOS' } }).expect(200)
   }
-  const room = (RoomId: string, Owner_Account: string) => ({
+  const buildRoomFields = (RoomId: string, Owner_Account: string) => ({
     RoomInfo: { RoomId, Owner_Account, RoomName: 'x' },
     Operator_Account: Owner_Account,
   })
-  const created = (id: string, ms: number, owner = 'anna') => tell('CallbackAfterCreateRoom', ms, room(id, owner))
-  const changed = (id: string, ms: number, [from, to]: [string, string], by = from) =>
-    tell('CallbackAfterChangeOwner', ms, { RoomId: id, Operator_Account: by, CurrentOwner_Account: to, OriginalOwner_Account: from })
-  const destroyed = (id: string, ms: number) =>
-    tell('CallbackAfterDestroyRoom', ms, { RoomId: id, EventType: 'DestroyByUser', Operator_Account: 'anna', RoomInfo: { RoomId: id } })
-  const renamed = (id: string, ms: number, by = 'anna') =>
-    tell('CallbackAfterUpdateRoomInfo', ms, { RoomInfo: { RoomId: id, RoomName: `at ${ms}` }, Operator_Account: by })
+  const createRoom = (id: string, ms: number, owner = 'anna') => sendCallback('CallbackAfterCreateRoom', ms, buildRoomFields(id, owner))
+  const changeOwner = (id: string, ms: number, [from, to]: [string, string], by = from) =>
+    sendCallback('CallbackAfterChangeOwner', ms, {
+      RoomId: id,
+      Operator_Account: by,
+      CurrentOwner_Account: to,
+      OriginalOwner_Account: from,
+    })
+  const destroyRoom = (id: string, ms: number) =>
+    sendCallback('CallbackAfterDestroyRoom', ms, {
+      RoomId: id,
+      EventType: 'DestroyByUser',
+      Operator_Account: 'anna',
+      RoomInfo: { RoomId: id },
+    })
+  const renameRoom = (id: string, ms: number, by = 'anna') =>
+    sendCallback('CallbackAfterUpdateRoomInfo', ms, { RoomInfo: { RoomId: id, RoomName: `at ${ms}` }, Operator_Account: by })
 
-  const ask = async (query: string): Promise<{ items: Anomaly[]; nextCursor: string | null; total?: Record<string, number> }> =>
+  const getPage = async (query: string): Promise<{ items: Anomaly[]; nextCursor: string | null; total?: Record<string, number> }> =>
     (await world.api('get', `${path}?${query}`).expect(200)).body
-  const all = async (query: string): Promise<Anomaly[]> => {
+  const getAllPages = async (query: string): Promise<Anomaly[]> => {
     const items: Anomaly[] = []
     for (let cursor = ''; ;) {
-      const page = await ask(`${query}${cursor}`)
+      const page = await getPage(`${query}${cursor}`)
       items.push(...page.items)
       if (page.nextCursor === null) {
         return items
@@ -40,18 +50,18 @@ describe('the anomalies endpoint', () => {
       cursor = `&cursor=${encodeURIComponent(page.nextCursor)}`
     }
   }
-  const countsOf = (items: readonly Anomaly[]) =>
+  const countByKind = (items: readonly Anomaly[]) =>
     Object.fromEntries(
       Map.groupBy(items, ({ kind }) => kind)
         .entries()
-        .map(([kind, some]) => [kind, some.length]),
+        .map(([kind, group]) => [kind, group.length]),
     )
-  const byText = (a: Anomaly, b: Anomaly) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
-  const ours = (items: readonly Anomaly[]) => items.filter(({ roomId }) => roomId.startsWith('odd-'))
-  /** Returns the event IDs of a room's facts, keyed by `ms` or by type. */
-  const idOf = async (roomId: string, type: string, at = 0): Promise<string> => {
+  const compareAsJson = (a: Anomaly, b: Anomaly) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
+  const filterToTestRooms = (items: readonly Anomaly[]) => items.filter(({ roomId }) => roomId.startsWith('odd-'))
+  /** Returns the ID of a room's event of the given type. `index` selects among several events of that type. */
+  const findEventId = async (roomId: string, type: string, index = 0): Promise<string> => {
     const facts = (await world.store.events(`room-${roomId}`)).filter((event) => event.stream === `room-${roomId}` && event.type === type)
-    return facts.at(at)!.id
+    return facts.at(index)!.id
   }
 
   beforeAll(async () => {
@@ -59,15 +69,15 @@ describe('the anomalies endpoint', () => {
     steps = stepsIn(world)
     // The vendor does not know the rooms that exist only in these callbacks. Its view of them is irrelevant to this test.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
-    await created('odd-gap', 0)
-    await changed('odd-gap', 1000, ['anna', 'ben'])
-    await changed('odd-gap', 3000, ['carla', 'dora'], 'mallory')
-    await created('odd-after', 0)
-    await destroyed('odd-after', 1000)
-    await renamed('odd-after', 2000)
-    await created('odd-none', 0)
-    await renamed('odd-none', 1000)
-    await created('odd-time', 3_900_000)
+    await createRoom('odd-gap', 0)
+    await changeOwner('odd-gap', 1000, ['anna', 'ben'])
+    await changeOwner('odd-gap', 3000, ['carla', 'dora'], 'mallory')
+    await createRoom('odd-after', 0)
+    await destroyRoom('odd-after', 1000)
+    await renameRoom('odd-after', 2000)
+    await createRoom('odd-none', 0)
+    await renameRoom('odd-none', 1000)
+    await createRoom('odd-time', 3_900_000)
     await steps.faults({ drop: 1 })
     await steps.create('odd-unconfirmed').expect(202)
     await eventually(
@@ -79,15 +89,15 @@ describe('the anomalies endpoint', () => {
   afterAll(() => world.close())
 
   it('reports a gap together with the surrounding owner changes, and flags a change made by an account that is new to the room', async () => {
-    const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
-    const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
+    const eventIds = [await findEventId('odd-gap', 'OwnerChanged', 0), await findEventId('odd-gap', 'OwnerChanged', 1)]
+    const { items, nextCursor } = await getPage('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
     const { recordedAt } = items[0]!
-    const both = { roomId: 'odd-gap', life: 1, occurredAt: iso(3000), recordedAt, knownAt: recordedAt }
+    const commonFields = { roomId: 'odd-gap', life: 1, occurredAt: iso(3000), recordedAt, knownAt: recordedAt }
     expect(items).toEqual([
-      { ...both, kind: 'owner-gap', expected: 'ben', found: 'carla', eventIds },
+      { ...commonFields, kind: 'owner-gap', expected: 'ben', found: 'carla', eventIds },
       {
-        ...both,
+        ...commonFields,
         kind: 'operator-new-to-room',
         type: 'OwnerChanged',
         actor: { kind: 'account', id: 'mallory' },
@@ -99,31 +109,31 @@ describe('the anomalies endpoint', () => {
   })
 
   it('reports callbacks that arrive five minutes late, unless the lateMs threshold is higher', async () => {
-    const late = await ask('roomId=odd-none&kind=late-callback')
+    const late = await getPage('roomId=odd-none&kind=late-callback')
     expect(late.items.map(({ kind, eventIds }) => [kind, eventIds])).toEqual([
-      ['late-callback', [await idOf('odd-none', 'RoomUpdated')]],
-      ['late-callback', [await idOf('odd-none', 'RoomCreated')]],
+      ['late-callback', [await findEventId('odd-none', 'RoomUpdated')]],
+      ['late-callback', [await findEventId('odd-none', 'RoomCreated')]],
     ])
     expect(late.total).toEqual({ 'late-callback': 2 })
     expect(late.items[0]).toMatchObject({ delayMs: expect.any(Number), type: 'RoomUpdated' })
-    expect(await ask('roomId=odd-none&lateMs=3600000')).toMatchObject({ items: [], total: {} })
+    expect(await getPage('roomId=odd-none&lateMs=3600000')).toMatchObject({ items: [], total: {} })
   })
 
   it('reports a change made after the room was destroyed, and includes both events', async () => {
-    const { items } = await ask('roomId=odd-after&kind=changed-after-destroy')
-    const eventIds = [await idOf('odd-after', 'RoomDestroyed'), await idOf('odd-after', 'RoomUpdated')]
+    const { items } = await getPage('roomId=odd-after&kind=changed-after-destroy')
+    const eventIds = [await findEventId('odd-after', 'RoomDestroyed'), await findEventId('odd-after', 'RoomUpdated')]
     expect(items).toMatchObject([{ type: 'RoomUpdated', life: 1, destroyedAt: iso(1000), eventIds }])
   })
 
   it('reports a callback whose timestamp is an hour in the future, and includes that timestamp', async () => {
-    const { items } = await ask('roomId=odd-time&kind=implausible-time')
-    const eventIds = [await idOf('odd-time', 'RoomCreated')]
+    const { items } = await getPage('roomId=odd-time&kind=implausible-time')
+    const eventIds = [await findEventId('odd-time', 'RoomCreated')]
     expect(items).toMatchObject([{ type: 'RoomCreated', life: 1, claimedAt: iso(3_900_000), eventIds }])
     expect(items[0]!.occurredAt < iso(3_900_000)).toBe(true)
   })
 
   it('reports an operation that no callback confirmed, and includes its request and the reconciliation result', async () => {
-    const { items } = await ask('roomId=odd-unconfirmed&kind=confirmed-by-reconciliation')
+    const { items } = await getPage('roomId=odd-unconfirmed&kind=confirmed-by-reconciliation')
     expect(items).toMatchObject([{ operation: 'create-room', requestedBy: { kind: 'apiKey', id: 'all' } }])
     const stream = await world.store.events('room-odd-unconfirmed')
     expect(items[0]!.eventIds.map((eventId) => stream.find(({ id }) => id === eventId)?.type)).toEqual([
@@ -133,60 +143,60 @@ describe('the anomalies endpoint', () => {
   })
 
   it('lists the anomalies of all rooms newest first, with or without paging, and counts each kind', async () => {
-    const { items: whole, total } = await ask('limit=500')
-    expect([...new Set(ours(whole).map(({ roomId }) => roomId))].toSorted()).toEqual([
+    const { items: allItems, total } = await getPage('limit=500')
+    expect([...new Set(filterToTestRooms(allItems).map(({ roomId }) => roomId))].toSorted()).toEqual([
       'odd-after',
       'odd-gap',
       'odd-none',
       'odd-time',
       'odd-unconfirmed',
     ])
-    const known = whole.map(({ knownAt }) => knownAt)
-    expect(known).toEqual(known.toSorted().toReversed())
-    expect(total).toEqual(countsOf(whole))
+    const knownAtTimes = allItems.map(({ knownAt }) => knownAt)
+    expect(knownAtTimes).toEqual(knownAtTimes.toSorted().toReversed())
+    expect(total).toEqual(countByKind(allItems))
     for (const limit of [1, 3]) {
-      expect(await all(`limit=${limit}`)).toEqual(whole)
+      expect(await getAllPages(`limit=${limit}`)).toEqual(allItems)
     }
-    const gaps = whole.filter(({ kind }) => kind === 'owner-gap')
-    expect(await ask('kind=owner-gap')).toEqual({ items: gaps, nextCursor: null, total: countsOf(gaps) })
-    expect((await ask('kind=new-operator')).items).toEqual(whole.filter(({ kind }) => kind === 'operator-new-to-room'))
-    expect(await all('roomId=odd-gap&limit=2')).toEqual(whole.filter(({ roomId }) => roomId === 'odd-gap'))
-    const middle = whole[Math.floor(whole.length / 2)]!.knownAt
-    const since = whole.filter(({ knownAt }) => knownAt >= middle)
-    expect(await ask(`since=${middle}&limit=1`)).toMatchObject({ items: [since[0]], total: countsOf(since) })
+    const gaps = allItems.filter(({ kind }) => kind === 'owner-gap')
+    expect(await getPage('kind=owner-gap')).toEqual({ items: gaps, nextCursor: null, total: countByKind(gaps) })
+    expect((await getPage('kind=new-operator')).items).toEqual(allItems.filter(({ kind }) => kind === 'operator-new-to-room'))
+    expect(await getAllPages('roomId=odd-gap&limit=2')).toEqual(allItems.filter(({ roomId }) => roomId === 'odd-gap'))
+    const medianKnownAt = allItems[Math.floor(allItems.length / 2)]!.knownAt
+    const recentItems = allItems.filter(({ knownAt }) => knownAt >= medianKnownAt)
+    expect(await getPage(`since=${medianKnownAt}&limit=1`)).toMatchObject({ items: [recentItems[0]], total: countByKind(recentItems) })
   })
 
   it('accepts a lateMs threshold below the default, with or without a room filter', async () => {
-    const usual = (await ask('roomId=odd-gap')).items
-    expect(await all('roomId=odd-gap&lateMs=59999&limit=2')).toEqual(usual)
-    expect((await ask('roomId=odd-gap&lateMs=59999&limit=1')).total).toEqual(countsOf(usual))
-    const walked = await all('lateMs=59999&limit=3')
-    expect(walked.map(({ roomId }) => roomId)).toEqual(walked.map(({ roomId }) => roomId).toSorted())
-    expect(walked.toSorted(byText)).toEqual((await all('limit=500')).toSorted(byText))
+    const defaultItems = (await getPage('roomId=odd-gap')).items
+    expect(await getAllPages('roomId=odd-gap&lateMs=59999&limit=2')).toEqual(defaultItems)
+    expect((await getPage('roomId=odd-gap&lateMs=59999&limit=1')).total).toEqual(countByKind(defaultItems))
+    const pagedItems = await getAllPages('lateMs=59999&limit=3')
+    expect(pagedItems.map(({ roomId }) => roomId)).toEqual(pagedItems.map(({ roomId }) => roomId).toSorted())
+    expect(pagedItems.toSorted(compareAsJson)).toEqual((await getAllPages('limit=500')).toSorted(compareAsJson))
   })
 
   it('returns an older gap in the owner trail if a late callback revealed it after the "since" time', async () => {
-    await created('odd-later', 0)
-    await changed('odd-later', 5000, ['anna', 'ben'])
+    await createRoom('odd-later', 0)
+    await changeOwner('odd-later', 5000, ['anna', 'ben'])
     const { recordedAt } = (await world.api('get', '/v1/rooms/odd-later/history?order=desc')).body.items[0]
-    await changed('odd-later', 3000, ['carla', 'dora'])
+    await changeOwner('odd-later', 3000, ['carla', 'dora'])
     const since = new Date(Date.parse(recordedAt) + 1).toISOString()
-    const { items } = await ask(`roomId=odd-later&kind=owner-gap&since=${since}`)
+    const { items } = await getPage(`roomId=odd-later&kind=owner-gap&since=${since}`)
     expect(items.map(({ occurredAt }) => occurredAt)).toEqual([iso(5000), iso(3000)])
   })
 
   it('returns the same list after a restart and keeps its cursors valid', async () => {
-    const page = await ask('limit=2')
-    const before = await ask(`limit=500&cursor=${page.nextCursor}`)
+    const page = await getPage('limit=2')
+    const before = await getPage(`limit=500&cursor=${page.nextCursor}`)
     await world.restart()
-    expect(await ask(`limit=500&cursor=${page.nextCursor}`)).toEqual(before)
+    expect(await getPage(`limit=500&cursor=${page.nextCursor}`)).toEqual(before)
   })
 
   it('continues from a cursor that an earlier release issued', async () => {
-    const [first, second] = (await ask('roomId=odd-gap')).items.toReversed()
+    const [first, second] = (await getPage('roomId=odd-gap')).items.toReversed()
     const cursor = Buffer.from(JSON.stringify(['odd-gap', first!.occurredAt, first!.kind, first!.eventIds.at(-1)])).toString('base64url')
-    expect((await ask(`cursor=${cursor}&limit=1`)).items).toEqual([second])
-    expect((await ask(`roomId=odd-gap&cursor=${cursor}&limit=1`)).items).toEqual([second])
+    expect((await getPage(`cursor=${cursor}&limit=1`)).items).toEqual([second])
+    expect((await getPage(`roomId=odd-gap&cursor=${cursor}&limit=1`)).items).toEqual([second])
   })
 
   it.each([
@@ -213,9 +223,9 @@ describe('the anomalies endpoint', () => {
     ['a list with different filters', '?limit=1', 'lateMs=1'],
     ['another room', '?roomId=odd-gap&lateMs=1&limit=1', 'roomId=odd-none&lateMs=1'],
     ['the list for all rooms', '?lateMs=1&limit=1', 'roomId=odd-none'],
-  ])('rejects a cursor issued for %s', async (_, given, asked) => {
-    const { nextCursor } = (await world.api('get', path + given).expect(200)).body
-    const { body } = await world.api('get', `${path}?${asked}&cursor=${nextCursor}`).expect(400)
+  ])('rejects a cursor issued for %s', async (_, originalQuery, nextQuery) => {
+    const { nextCursor } = (await world.api('get', path + originalQuery).expect(200)).body
+    const { body } = await world.api('get', `${path}?${nextQuery}&cursor=${nextCursor}`).expect(400)
     expect(body.errors).toEqual({ cursor: ['is not valid for this list'] })
   })
 

@@ -8,31 +8,31 @@ import { createWorld, type World } from '../../support/world.js'
 describe('verifying a filtered export against an older checkpoint', () => {
   let world: World
   let audit: ReturnType<typeof auditStepsIn>
-  let older: { note: string; size: number }
+  let olderCheckpoint: { note: string; size: number }
   beforeAll(async () => {
     world = await createWorld()
     audit = auditStepsIn(world)
     await stepsIn(world).create('consistent').set('Prefer', 'wait=10').expect(200)
-    older = await audit.signCheckpoint()
+    olderCheckpoint = await audit.signCheckpoint()
     await stepsIn(world).giveTo('consistent', 'ben').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())
 
   it('succeeds if the export has a consistency proof for that checkpoint', async () => {
-    expect(await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)).toMatchObject({
+    expect(await audit.verify(`roomId=consistent&consistentWith=${olderCheckpoint.size}`, olderCheckpoint)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(`consistent with the older checkpoint, which covers ${older.size} events`),
+      stdout: expect.stringContaining(`consistent with the older checkpoint, which covers ${olderCheckpoint.size} events`),
     })
   })
 
   it('fails if the consistency proof is missing or is for a checkpoint of another size', async () => {
-    const notCompared = { code: 1, stdout: expect.stringMatching(new RegExp(`did not compare.*consistentWith=${older.size}`)) }
-    expect(await audit.verify('roomId=consistent', older)).toMatchObject(notCompared)
-    expect(await audit.verify(`roomId=consistent&consistentWith=${older.size - 1}`, older)).toMatchObject(notCompared)
+    const notCompared = { code: 1, stdout: expect.stringMatching(new RegExp(`did not compare.*consistentWith=${olderCheckpoint.size}`)) }
+    expect(await audit.verify('roomId=consistent', olderCheckpoint)).toMatchObject(notCompared)
+    expect(await audit.verify(`roomId=consistent&consistentWith=${olderCheckpoint.size - 1}`, olderCheckpoint)).toMatchObject(notCompared)
   })
 
   it('fails if the consistency proof was altered', async () => {
-    await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)
+    await audit.verify(`roomId=consistent&consistentWith=${olderCheckpoint.size}`, olderCheckpoint)
     const file = join(world.folder, 'export.ndjson')
     await writeFile(file, (await readFile(file, 'utf8')).replace(/"proof":\["[^"]+"/, `"proof":["${Buffer.alloc(32).toString('base64')}"`))
 
@@ -42,8 +42,8 @@ describe('verifying a filtered export against an older checkpoint', () => {
   })
 
   it.each(['size', 'file'])('succeeds if the checkpoint was passed to export --consistent-with as a %s', async (form) => {
-    await audit.verify('roomId=consistent', older)
-    const option = form === 'size' ? String(older.size) : 'older.txt'
+    await audit.verify('roomId=consistent', olderCheckpoint)
+    const option = form === 'size' ? String(olderCheckpoint.size) : 'older.txt'
     const exportArguments = ['--url', world.url, '--key-env', 'KEY', '--room', 'consistent', '--consistent-with', option, '--out', form]
     expect(await audit.run(['export', ...exportArguments], { KEY: world.secret })).toMatchObject({ code: 0 })
 

@@ -14,16 +14,16 @@ describe('reading an event by ID', () => {
   it("returns a callback's event as it appears in an export, with the exact body and the sender", async () => {
     const body = '{ "CallbackCommand":"Live.CallbackAfterCreateRoom", "RoomInfo":{"RoomId":"kept","Owner_Account":"anna"} }'
     await world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }).expect(200)
-    const [kept] = await world.store.events('room-kept')
-    const answer = await world.api('get', `${path}/${kept!.id}`).expect(200)
+    const [storedEvent] = await world.store.events('room-kept')
+    const response = await world.api('get', `${path}/${storedEvent!.id}`).expect(200)
     const headers = { authorization: `Bearer ${world.secret}` }
     const exported = await (await fetch(`${world.url}/v1/audit/export?roomId=kept`, { headers })).text()
-    expect(answer.body.content).toEqual(JSON.parse(exported.split('\n')[1]!).content)
-    expect(answer.body).toMatchObject({
-      recordedAt: kept!.metadata['recordedAt'],
+    expect(response.body.content).toEqual(JSON.parse(exported.split('\n')[1]!).content)
+    expect(response.body).toMatchObject({
+      recordedAt: storedEvent!.metadata['recordedAt'],
       callback: { body, command: 'Live.CallbackAfterCreateRoom', clientIp: '127.0.0.1', receivedFrom: '127.0.0.1', optPlatform: 'Android' },
     })
-    await world.api('get', `/v1/rooms/kept?minPosition=${answer.body.position}`).expect(200)
+    await world.api('get', `/v1/rooms/kept?minPosition=${response.body.position}`).expect(200)
   })
 
   it('finds every event, even when the log has checkpoints between the events', async () => {

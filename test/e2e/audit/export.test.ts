@@ -17,85 +17,90 @@ interface Row {
 describe('the audit export', () => {
   let world: World
   let vkey: string
-  const text = async (query: string): Promise<string> => {
-    const answer = await fetch(`${world.url}/v1/audit/export?${query}`, { headers: { Authorization: `Bearer ${world.secret}` } })
+  const downloadExport = async (query: string): Promise<string> => {
+    const response = await fetch(`${world.url}/v1/audit/export?${query}`, { headers: { Authorization: `Bearer ${world.secret}` } })
     // The byte order mark must be kept, because the tests check for it.
-    const body = Buffer.from(await answer.arrayBuffer()).toString()
-    expect([answer.status, body.slice(0, 300)]).toEqual([200, expect.anything()])
+    const body = Buffer.from(await response.arrayBuffer()).toString()
+    expect([response.status, body.slice(0, 300)]).toEqual([200, expect.anything()])
     return body
   }
-  const linesIn = (body: string) =>
+  const parseLines = (body: string) =>
     body
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line))
-  const rowsIn = (body: string): Row[] => linesIn(body).slice(1, -1)
-  const verify = async (body: string, old?: string) => {
-    const read = createTrustedKeyLookup(vkey)
-    if (!read.ok) {
-      throw new Error(read.why)
+  const parseRows = (body: string): Row[] => parseLines(body).slice(1, -1)
+  const verify = async (body: string, olderCheckpoint?: string) => {
+    const keyLookup = createTrustedKeyLookup(vkey)
+    if (!keyLookup.ok) {
+      throw new Error(keyLookup.why)
     }
-    const pieces = async function* () {
+    const generateChunks = async function* () {
       yield Buffer.from(body)
     }
-    return verifyExport(readExportLines(pieces()), { trust: read.trust, old })
+    return verifyExport(readExportLines(generateChunks()), { trust: keyLookup.trust, old: olderCheckpoint })
   }
-  const command = (method: 'post' | 'put' | 'patch' | 'delete', path: string, body?: object) =>
+  const sendCommand = (method: 'post' | 'put' | 'patch' | 'delete', path: string, body?: object) =>
     world.api(method, path).set('Prefer', 'wait=10').send(body)
 
   beforeAll(async () => {
     world = await createWorld()
     vkey = (await world.api('get', '/v1/audit/public-key?format=vkey')).text
-    await command('post', '/v1/rooms', { roomId: 'export-1', seatTemplate: 'Karaoke', owner: 'anna', reason: '=HYPERLINK("http://evil")' })
-    await command('put', '/v1/rooms/export-1/owner', { newOwner: 'ben', reason: '<script>alert(1)</script> \u202e' })
-    await command('post', '/v1/rooms', { roomId: 'export-2', seatTemplate: 'Karaoke', owner: 'carl', roomName: 'a, "b"\r\nc' })
-    await command('delete', '/v1/rooms/export-2')
+    await sendCommand('post', '/v1/rooms', {
+      roomId: 'export-1',
+      seatTemplate: 'Karaoke',
+      owner: 'anna',
+      reason: '=HYPERLINK("http://evil")',
+    })
+    await sendCommand('put', '/v1/rooms/export-1/owner', { newOwner: 'ben', reason: '<script>alert(1)</script> \u202e' })
+    await sendCommand('post', '/v1/rooms', { roomId: 'export-2', seatTemplate: 'Karaoke', owner: 'carl', roomName: 'a, "b"\r\nc' })
+    await sendCommand('delete', '/v1/rooms/export-2')
   })
   afterAll(() => world.close())
 
   it('contains every audited event recorded before the request and passes verification', async () => {
-    const old = (await world.api('get', '/v1/audit/checkpoints/latest')).text
-    const body = await text('')
-    const [head] = linesIn(body)
-    expect(head).toMatchObject({ roomLedgerExport: 1, filtered: false, filter: {} })
-    const last = rowsIn(body).findLast(({ content }) => content.stream === 'auditAccess')
+    const olderCheckpoint = (await world.api('get', '/v1/audit/checkpoints/latest')).text
+    const body = await downloadExport('')
+    const [header] = parseLines(body)
+    expect(header).toMatchObject({ roomLedgerExport: 1, filtered: false, filter: {} })
+    const last = parseRows(body).findLast(({ content }) => content.stream === 'auditAccess')
     expect(last?.content.data).toMatchObject({ path: '/v1/audit/checkpoints/latest', status: 200 })
-    expect(rowsIn(body).filter(({ content }) => content.stream === 'room-export-1').length).toBeGreaterThanOrEqual(6)
-    expect(await verify(body, old)).toMatchObject({ ok: true, findings: [] })
+    expect(parseRows(body).filter(({ content }) => content.stream === 'room-export-1').length).toBeGreaterThanOrEqual(6)
+    expect(await verify(body, olderCheckpoint)).toMatchObject({ ok: true, findings: [] })
   })
 
   it('includes a proof with each row of a filtered export and passes verification', async () => {
-    const room = await text('roomId=export-1')
-    expect(new Set(rowsIn(room).map(({ content }) => content.stream))).toEqual(new Set(['room-export-1']))
-    expect(await verify(room)).toMatchObject({ ok: true, filtered: true })
-    const account = await text('roomId=export-1&account=ben&types=OwnerChanged')
-    expect(rowsIn(account).map(({ content }) => [content.type, content.data['to']])).toEqual([['OwnerChanged', 'ben']])
-    expect(await verify(account)).toMatchObject({ ok: true, events: 1 })
-    const none = await text('from=2090-01-01T00:00:00Z')
-    expect(await verify(none)).toMatchObject({ ok: true, events: 0 })
-    const since = await text(`roomId=export-1&from=${encodeURIComponent(world.startedAt.replace('Z', '+00:00'))}`)
-    expect(rowsIn(since)).toHaveLength(rowsIn(room).length)
+    const roomExport = await downloadExport('roomId=export-1')
+    expect(new Set(parseRows(roomExport).map(({ content }) => content.stream))).toEqual(new Set(['room-export-1']))
+    expect(await verify(roomExport)).toMatchObject({ ok: true, filtered: true })
+    const accountExport = await downloadExport('roomId=export-1&account=ben&types=OwnerChanged')
+    expect(parseRows(accountExport).map(({ content }) => [content.type, content.data['to']])).toEqual([['OwnerChanged', 'ben']])
+    expect(await verify(accountExport)).toMatchObject({ ok: true, events: 1 })
+    const emptyExport = await downloadExport('from=2090-01-01T00:00:00Z')
+    expect(await verify(emptyExport)).toMatchObject({ ok: true, events: 0 })
+    const timeFilteredExport = await downloadExport(`roomId=export-1&from=${encodeURIComponent(world.startedAt.replace('Z', '+00:00'))}`)
+    expect(parseRows(timeFilteredExport)).toHaveLength(parseRows(roomExport).length)
   })
 
   it('resumes an interrupted export so that the two parts add up to the full export', async () => {
     for (const query of ['', 'roomId=export-1']) {
-      const whole = await text(query)
-      const { size } = linesIn(whole)[0]
-      const had = whole.split(/(?<=\n)/).slice(0, 3)
-      const after = JSON.parse(had.at(-1)!).content.id
-      expect(had.join('') + (await text(`${query}&size=${size}&after=${after}`))).toBe(whole)
+      const fullExport = await downloadExport(query)
+      const { size } = parseLines(fullExport)[0]
+      const receivedLines = fullExport.split(/(?<=\n)/).slice(0, 3)
+      const after = JSON.parse(receivedLines.at(-1)!).content.id
+      expect(receivedLines.join('') + (await downloadExport(`${query}&size=${size}&after=${after}`))).toBe(fullExport)
     }
   })
 
   it('writes one CSV line per event and escapes spreadsheet formulas', async () => {
-    const { size } = linesIn(await text(''))[0]
-    const csv = await text(`format=csv&roomId=export-1&size=${size}`)
-    const [head, ...rows] = csv.split('\r\n')
-    expect(head).toBe(csvColumns.join(','))
+    const { size } = parseLines(await downloadExport(''))[0]
+    const csv = await downloadExport(`format=csv&roomId=export-1&size=${size}`)
+    const [header, ...rows] = csv.split('\r\n')
+    expect(header).toBe(csvColumns.join(','))
     expect(rows.at(-1)).toBe('')
     expect(csv).toContain(`"'=HYPERLINK(""http://evil"")"`)
     expect(csv).not.toMatch(/(^|,)"?=/m)
-    expect(await text(`format=csv&bom=true&roomId=export-1&size=${size}`)).toBe(`\ufeff${csv}`)
+    expect(await downloadExport(`format=csv&bom=true&roomId=export-1&size=${size}`)).toBe(`\ufeff${csv}`)
     const { headers } = await world.api('get', `/v1/audit/export?format=csv&roomId=export-1`)
     expect([headers['content-type'], headers['content-disposition']]).toEqual([
       'text/csv; charset=utf-8; header=present',
@@ -115,17 +120,17 @@ describe('the audit export', () => {
     ['an unknown field', 'room=x', 400, 'room'],
     ['an invalid room ID', `roomId=${'%F0%9F%92%A5'.repeat(13)}`, 400, 'roomId'],
   ])('rejects %s before sending any data', async (_, query, status, field) => {
-    const answer = await world.api('get', `/v1/audit/export?${query}`)
-    expect([answer.status, answer.type]).toEqual([status, 'application/problem+json'])
-    expect(Object.keys(answer.body.errors ?? {})).toEqual(field === undefined ? [] : [field])
+    const response = await world.api('get', `/v1/audit/export?${query}`)
+    expect([response.status, response.type]).toEqual([status, 'application/problem+json'])
+    expect(Object.keys(response.body.errors ?? {})).toEqual(field === undefined ? [] : [field])
   })
 
   it('rejects a resume position that is not in this export', async () => {
-    const other = await text('roomId=export-2')
-    const { size } = linesIn(other)[0]
-    for (const after of ['x', rowsIn(other)[0]!.content.id]) {
-      const answer = await world.api('get', `/v1/audit/export?roomId=export-1&size=${size}&after=${after}`)
-      expect([answer.status, answer.body.errors]).toEqual([400, { after: [expect.any(String)] }])
+    const otherExport = await downloadExport('roomId=export-2')
+    const { size } = parseLines(otherExport)[0]
+    for (const after of ['x', parseRows(otherExport)[0]!.content.id]) {
+      const response = await world.api('get', `/v1/audit/export?roomId=export-1&size=${size}&after=${after}`)
+      expect([response.status, response.body.errors]).toEqual([400, { after: [expect.any(String)] }])
     }
   })
 
@@ -137,7 +142,7 @@ describe('the audit export', () => {
       })
     })
     expect((await world.api('head' as 'get', '/v1/audit/export')).status).toBe(200)
-    expect(await verify(await text('roomId=export-2'))).toMatchObject({ ok: true })
+    expect(await verify(await downloadExport('roomId=export-2'))).toMatchObject({ ok: true })
   })
 
   it('renders the owner history as a report with escaped values and a restrictive CSP', async () => {
@@ -147,8 +152,8 @@ describe('the audit export', () => {
     expect(page).toContain('The owner trail is continuous')
     expect(page).toContain('&lt;script&gt;alert(1)&lt;/script&gt; \\u{202e}')
     expect(page).not.toContain('<script')
-    for (const shown of ['anna', 'ben', '=HYPERLINK(&quot;http://evil&quot;)', ', event ']) {
-      expect(page).toContain(shown)
+    for (const expectedText of ['anna', 'ben', '=HYPERLINK(&quot;http://evil&quot;)', ', event ']) {
+      expect(page).toContain(expectedText)
     }
     expect((await world.api('get', '/v1/audit/report?roomId=export-none')).status).toBe(404)
     for (const query of ['', '?roomId=export-1&zone=Mars', '?roomId=export-1&at=noon']) {

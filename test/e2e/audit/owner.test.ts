@@ -16,41 +16,41 @@ describe('the owner lookup', () => {
   })
   afterAll(() => world.close())
 
-  const tell = (command: string, ms: number, body: object) =>
+  const sendCallback = (command: string, ms: number, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: start + ms, ...body }).expect(200)
   const create = (roomId: string, ms: number, owner: string) =>
-    tell('CreateRoom', ms, { RoomInfo: { RoomId: roomId, RoomName: roomId, Owner_Account: owner } })
-  const give = (roomId: string, ms: number, from: string, to: string) =>
-    tell('ChangeOwner', ms, { RoomId: roomId, OriginalOwner_Account: from, CurrentOwner_Account: to })
-  const ask = async (roomId: string, moment: string, more: object = {}) =>
+    sendCallback('CreateRoom', ms, { RoomInfo: { RoomId: roomId, RoomName: roomId, Owner_Account: owner } })
+  const changeOwner = (roomId: string, ms: number, from: string, to: string) =>
+    sendCallback('ChangeOwner', ms, { RoomId: roomId, OriginalOwner_Account: from, CurrentOwner_Account: to })
+  const getOwner = async (roomId: string, time: string, extraQuery: object = {}) =>
     (
       await world
         .api('get', '/v1/audit/owner')
-        .query({ roomId, at: moment, ...more })
+        .query({ roomId, at: time, ...extraQuery })
         .expect(200)
     ).body
 
   it('includes the end time of an ownership period that ended after the requested time', async () => {
     await create('past', 0, 'anna')
-    await give('past', minutes(20), 'anna', 'carla')
-    await give('past', minutes(96), 'carla', 'dora')
-    const answer = await ask('past', at(minutes(65)))
-    expect(answer).toMatchObject({
+    await changeOwner('past', minutes(20), 'anna', 'carla')
+    await changeOwner('past', minutes(96), 'carla', 'dora')
+    const ownership = await getOwner('past', at(minutes(65)))
+    expect(ownership).toMatchObject({
       roomId: 'past',
       owner: 'carla',
       since: at(minutes(20)),
       until: at(minutes(96)),
       evidence: [expect.any(String)],
     })
-    expect(answer.sentence).toBe(
+    expect(ownership.sentence).toBe(
       `The owner of room past at ${at(minutes(65))} was carla, from ${at(minutes(20))} until ${at(minutes(96))}.`,
     )
     // All events were recorded later, so the ledger knew nothing at that time.
-    expect(answer.knownThen).toEqual({
+    expect(ownership.knownThen).toEqual({
       owner: null,
       sentence: `As known at ${at(minutes(65))}: room past was not yet known at that time, because none of its events had been recorded.`,
     })
-    expect(await ask('past', at(minutes(100)))).toMatchObject({
+    expect(await getOwner('past', at(minutes(100)))).toMatchObject({
       owner: 'dora',
       until: null,
       sentence: expect.stringMatching(/dora, who has owned it since .+ and still does\.$/),
@@ -61,36 +61,40 @@ describe('the owner lookup', () => {
     await steps.create('lost-two', { owner: 'ben' }).set('Prefer', 'wait=10').expect(200)
     await steps.faults({ drop: 1 })
     await steps.act('transferOwner', 'lost-two', { account: 'ben', newOwner: 'mia' })
-    const between = new Date(Date.now() + 1).toISOString()
+    const betweenChanges = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
     await steps.act('transferOwner', 'lost-two', { account: 'mia', newOwner: 'noah' })
     await steps.faults()
     await steps.reconcile('lost-two').expect(200)
-    const answer = await ask('lost-two', between)
-    expect(answer).toMatchObject({ owner: null, candidates: ['ben', 'noah'], since: null, until: null })
-    expect(answer.sentence).toContain('is unknown: it was ben or noah, or somebody in between whom nobody reported.')
-    expect(answer.sinceWithin.after < between && between < answer.sinceWithin.by).toBe(true)
+    const ownership = await getOwner('lost-two', betweenChanges)
+    expect(ownership).toMatchObject({ owner: null, candidates: ['ben', 'noah'], since: null, until: null })
+    expect(ownership.sentence).toContain('is unknown: it was ben or noah, or somebody in between whom nobody reported.')
+    expect(ownership.sinceWithin.after < betweenChanges && betweenChanges < ownership.sinceWithin.by).toBe(true)
     expect(await steps.owners('lost-two')).toMatchObject({
       continuous: false,
       gaps: [{ expected: 'ben', found: 'noah' }],
       items: [{ to: 'ben' }, { from: null, to: 'noah', link: 'gap' }],
     })
-    const { text: report } = await world.api('get', '/v1/audit/report').query({ roomId: 'lost-two', at: between })
-    expect(report).toContain(answer.sentence)
+    const { text: report } = await world.api('get', '/v1/audit/report').query({ roomId: 'lost-two', at: betweenChanges })
+    expect(report).toContain(ownership.sentence)
     expect(report).not.toContain('continuous')
   })
 
   it('returns a null owner with an explanation when the room is unknown or did not exist at the requested time', async () => {
     await create('young', minutes(30), 'anna')
-    expect(await ask('young', at(0))).toMatchObject({
+    expect(await getOwner('young', at(0))).toMatchObject({
       owner: null,
       since: null,
       until: null,
       sentence: expect.stringContaining('when it was created'),
     })
-    expect(await ask('nowhere', at(0))).toMatchObject({ owner: null, evidence: [], sentence: 'The ledger has no record of room nowhere.' })
-    await tell('DestroyRoom', minutes(40), { RoomId: 'young', EventType: 'DestroyByUser' })
-    expect(await ask('young', at(minutes(50)))).toMatchObject({
+    expect(await getOwner('nowhere', at(0))).toMatchObject({
+      owner: null,
+      evidence: [],
+      sentence: 'The ledger has no record of room nowhere.',
+    })
+    await sendCallback('DestroyRoom', minutes(40), { RoomId: 'young', EventType: 'DestroyByUser' })
+    expect(await getOwner('young', at(minutes(50)))).toMatchObject({
       owner: null,
       sentence: `Nobody owned room young at ${at(minutes(50))}, because it was destroyed at ${at(minutes(40))}. Its last known owner was anna.`,
     })
@@ -119,8 +123,8 @@ describe('the owner lookup', () => {
   ])('responds with status %i and the validation error %j when the time zone is one of %j', async (status, problem, zones) => {
     for (const zone of zones) {
       for (const path of ['owner', 'report']) {
-        const answer = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })
-        expect([zone, path, answer.status, answer.body.errors?.zone]).toEqual([zone, path, status, problem])
+        const response = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })
+        expect([zone, path, response.status, response.body.errors?.zone]).toEqual([zone, path, status, problem])
       }
     }
     // The plus sign is not percent-encoded here.
@@ -128,14 +132,14 @@ describe('the owner lookup', () => {
   })
 
   it('writes the summary sentence in the requested time zone and language', async () => {
-    const { sentence } = await ask('past', at(minutes(65)), { zone: 'Asia/Tokyo' })
+    const { sentence } = await getOwner('past', at(minutes(65)), { zone: 'Asia/Tokyo' })
     expect(sentence).toContain('+9')
     const { body } = await world
       .api('get', '/v1/audit/owner')
       .query({ roomId: 'past', at: at(minutes(65)) })
       .set('Accept-Language', 'zh-CN,en;q=0.5')
     expect(body.sentence).toContain('的房主是 carla')
-    const now = await world.api('get', '/v1/audit/owner').query({ roomId: 'past' }).set('Accept-Language', 'zh')
-    expect(now.body.sentence).toContain('房间 past 现在')
+    const currentResponse = await world.api('get', '/v1/audit/owner').query({ roomId: 'past' }).set('Accept-Language', 'zh')
+    expect(currentResponse.body.sentence).toContain('房间 past 现在')
   })
 })

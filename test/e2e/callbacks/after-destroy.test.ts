@@ -11,7 +11,7 @@ describe('the service, when a room may have been destroyed', () => {
   })
   afterAll(() => world.close())
 
-  const looksAt = async (roomId: string): Promise<{ type: string; occurredAt: string }[]> =>
+  const listObservations = async (roomId: string): Promise<{ type: string; occurredAt: string }[]> =>
     (await steps.history(roomId)).filter(({ type }: { type: string }) => type === 'RoomObserved')
   const rename = (roomId: string, eventTime: number) =>
     world.callback({
@@ -26,15 +26,15 @@ describe('the service, when a room may have been destroyed', () => {
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
     expect((await rename('ended', Date.now() + 1000)).status).toBe(200)
     await world.restart()
-    expect(await looksAt('ended')).toEqual([])
+    expect(await listObservations('ended')).toEqual([])
 
     await steps.faults()
     await world.restart()
-    const looks = await eventually(
-      () => looksAt('ended'),
+    const observations = await eventually(
+      () => listObservations('ended'),
       ({ length }) => length > 0,
     )
-    expect(looks).toMatchObject([{ source: 'reconciliation', timeSource: 'observed' }])
+    expect(observations).toMatchObject([{ source: 'reconciliation', timeSource: 'observed' }])
     expect(await steps.room('ended')).toMatchObject({ status: 'destroyed', life: 1 })
   })
 
@@ -43,8 +43,8 @@ describe('the service, when a room may have been destroyed', () => {
     await steps.faults({ drop: 1 })
     await steps.act('dissolve', 'silent')
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
-    const refused = await steps.giveTo('silent', 'ben')
-    expect([refused.status, refused.body.type]).toEqual([404, '/problems/room-not-at-vendor'])
+    const response = await steps.giveTo('silent', 'ben')
+    expect([response.status, response.body.type]).toEqual([404, '/problems/room-not-at-vendor'])
     expect(await steps.room('silent')).toMatchObject({ status: 'active' })
 
     await world.restart()
@@ -62,16 +62,16 @@ describe('the service, when a room may have been destroyed', () => {
       () => steps.room('swapped'),
       ({ status }) => status === 'active',
     )
-    const then = Date.now()
-    expect((await rename('swapped', then + 2000)).status).toBe(200)
+    const now = Date.now()
+    expect((await rename('swapped', now + 2000)).status).toBe(200)
     const destroy = {
       CallbackCommand: 'Live.CallbackAfterDestroyRoom',
       RoomId: 'swapped',
       EventType: 'DestroyByUser',
-      EventTime: then + 1000,
+      EventTime: now + 1000,
     }
     expect((await world.callback(destroy)).status).toBe(200)
-    // The room still exists at the vendor, so the check begins a new life.
+    // The room still exists at the vendor, so the reconciliation check begins a new life.
     await eventually(
       () => steps.room('swapped'),
       ({ status, life }) => status === 'active' && life === 2,
@@ -95,18 +95,18 @@ describe('the service, when a room may have been destroyed', () => {
     ],
   ])(
     "applies %s even if it is reported right after a reconciliation check and the vendor's clock is behind",
-    async (_, action, command, fields, end) => {
+    async (_, action, command, fields, expected) => {
       const roomId = `behind-${action}`
       await steps.faults({ drop: 1 })
       await steps.act('create', roomId, { roomName: 'First' })
       expect((await steps.reconcile(roomId)).status).toBe(200)
-      const [looked] = await looksAt(roomId)
+      const [observation] = await listObservations(roomId)
       await steps.act(action, roomId, { newOwner: 'ben' })
-      const body = { CallbackCommand: command, RoomId: roomId, EventTime: Date.parse(looked!.occurredAt) - 500, ...fields }
+      const body = { CallbackCommand: command, RoomId: roomId, EventTime: Date.parse(observation!.occurredAt) - 500, ...fields }
       expect((await world.callback(body)).status).toBe(200)
       await eventually(
         () => steps.room(roomId),
-        ({ status, owner }) => status === end.status && owner === end.owner,
+        ({ status, owner }) => status === expected.status && owner === expected.owner,
       )
     },
   )

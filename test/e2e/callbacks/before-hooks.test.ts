@@ -12,7 +12,7 @@ type Respond = NonNullable<Parameters<typeof startReceiver>[0]>
 const giftCommand = 'Live.CallbackBeforeSendGift'
 const approval = '{"ActionStatus":"OK","ErrorInfo":"","ErrorCode":0}'
 const decline = '{"ActionStatus":"OK","ErrorInfo":"balance too low","ErrorCode":102100}'
-const giftIn = (roomId: string) => ({ CallbackCommand: giftCommand, RoomId: roomId, GiftWater: { GiftId: 'rose', Count: 1 } })
+const buildGiftCallback = (roomId: string) => ({ CallbackCommand: giftCommand, RoomId: roomId, GiftWater: { GiftId: 'rose', Count: 1 } })
 
 /** Uses fetch, because a relayed response does not have to match the OpenAPI document. */
 const send = async (world: World, body: object | string, command = giftCommand): Promise<{ status: number; body: string }> => {
@@ -42,21 +42,21 @@ const extendRelayTimeout = (): Disposable => {
 
 describe('a service that forwards before-hooks to a backend', () => {
   let world: World
-  let first: Backend
-  let second: Backend
+  let firstBackend: Backend
+  let secondBackend: Backend
   let respond: Respond
   beforeAll(async () => {
-    first = await startReceiver((...request) => respond(...request))
-    second = await startReceiver(({ body }) => (body.includes('CallbackBefore') ? 500 : 204))
-    world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${first.url},${second.url}`, LIVE_CALLBACK_KEEP: giftCommand })
+    firstBackend = await startReceiver((...request) => respond(...request))
+    secondBackend = await startReceiver(({ body }) => (body.includes('CallbackBefore') ? 500 : 204))
+    world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${firstBackend.url},${secondBackend.url}`, LIVE_CALLBACK_KEEP: giftCommand })
   })
   beforeEach(() => {
     respond = () => ({ status: 200, body: decline })
   })
   afterAll(async () => {
     await world.close()
-    await first.close()
-    await second.close()
+    await firstBackend.close()
+    await secondBackend.close()
   })
 
   it.each([
@@ -69,35 +69,35 @@ describe('a service that forwards before-hooks to a backend', () => {
   ])("returns the backend's response (status %i, body %j) to the vendor and stores it", async (status, body) => {
     const roomId = `relay-${status}-${body.length}`
     respond = () => ({ status, body })
-    expect(await send(world, giftIn(roomId))).toEqual({ status, body })
+    expect(await send(world, buildGiftCallback(roomId))).toEqual({ status, body })
     const [event] = await waitForStored(world, roomId, 1)
     expect(event!.data).toEqual({ command: giftCommand, response: { status, body } })
   })
 
   it("returns the backend's rejection to the vendor even if the backend takes 1.6 s to respond", async () => {
     respond = () => sleep(1_600, { status: 200, body: decline })
-    expect(await send(world, giftIn('slow'))).toEqual({ status: 200, body: decline })
+    expect(await send(world, buildGiftCallback('slow'))).toEqual({ status: 200, body: decline })
   })
 
   it('responds with 504 when the target does not respond in time', async () => {
     respond = () => new Promise(() => undefined)
-    const { body, text } = await world.callback(giftIn('hanging')).expect(504)
+    const { body, text } = await world.callback(buildGiftCallback('hanging')).expect(504)
     expect(body.type).toBe('/problems/forward-target-timeout')
     const [event] = await waitForStored(world, 'hanging', 1)
     expect(event!.data['response']).toEqual({ status: 504, body: text })
   })
 
   it('responds with 502 when the target is down', async () => {
-    await first.refuse()
-    const response = await Promise.resolve(world.callback(giftIn('down'))).finally(first.listenAgain)
+    await firstBackend.refuse()
+    const response = await Promise.resolve(world.callback(buildGiftCallback('down'))).finally(firstBackend.listenAgain)
     expect(response.body).toMatchObject({ status: 502, type: '/problems/forward-target-unreachable' })
   })
 
   it('does not resend a hook when a keep-alive connection is reset', async () => {
-    await send(world, giftIn('warm-up'))
+    await send(world, buildGiftCallback('warm-up'))
     respond = () => 'reset'
-    expect((await send(world, giftIn('reset'))).status).toBe(502)
-    expect(countRequests(first, '"reset"')).toBe(1)
+    expect((await send(world, buildGiftCallback('reset'))).status).toBe(502)
+    expect(countRequests(firstBackend, '"reset"')).toBe(1)
   })
 
   it('sends concurrent hooks without queueing them behind each other', async () => {
@@ -105,24 +105,24 @@ describe('a service that forwards before-hooks to a backend', () => {
     const count = 50
     const allArrived = Promise.withResolvers<void>()
     respond = async () => {
-      if (countRequests(first, 'concurrent') === count) {
+      if (countRequests(firstBackend, 'concurrent') === count) {
         allArrived.resolve()
       }
       await allArrived.promise
       return { status: 200, body: decline }
     }
-    const responses = await Promise.all(Array.from({ length: count }, () => send(world, giftIn('concurrent'))))
+    const responses = await Promise.all(Array.from({ length: count }, () => send(world, buildGiftCallback('concurrent'))))
     expect(responses).toEqual(Array.from({ length: count }, () => ({ status: 200, body: decline })))
   })
 
   it('sends every kind of before-hook to each target exactly once', async () => {
     const hooks: [marker: string, queryCommand: string, body: string][] = [
-      ['once-kept', giftCommand, JSON.stringify(giftIn('once-kept'))],
+      ['once-kept', giftCommand, JSON.stringify(buildGiftCallback('once-kept'))],
       ['once-message', 'Group.CallbackBeforeSendMsg', '{"CallbackCommand":"Group.CallbackBeforeSendMsg","GroupId":"once-message"}'],
       ['once-unknown', 'Live.Pk-2.CallbackBeforeInvite', '{"CallbackCommand":"Live.Pk-2.CallbackBeforeInvite","RoomId":"once-unknown"}'],
       ['once-array', giftCommand, '["once-array","CallbackBefore"]'],
-      ['once-body-only', '', JSON.stringify(giftIn('once-body-only'))],
-      ['once-mismatch', 'Live.CallbackAfterDestroyRoom', JSON.stringify(giftIn('once-mismatch'))],
+      ['once-body-only', '', JSON.stringify(buildGiftCallback('once-body-only'))],
+      ['once-mismatch', 'Live.CallbackAfterDestroyRoom', JSON.stringify(buildGiftCallback('once-mismatch'))],
     ]
     for (const [, command, body] of hooks) {
       expect(await send(world, body, command)).toEqual({ status: 200, body: decline })
@@ -131,18 +131,18 @@ describe('a service that forwards before-hooks to a backend', () => {
     // Other unrecorded callbacks are retried after 3 s.
     await sleep(3_500)
     for (const [marker] of hooks) {
-      expect([marker, countRequests(first, marker), countRequests(second, marker)]).toEqual([marker, 1, 1])
+      expect([marker, countRequests(firstBackend, marker), countRequests(secondBackend, marker)]).toEqual([marker, 1, 1])
     }
   })
 
   it('rejects a body that is not JSON without forwarding it', async () => {
     expect((await send(world, 'not-json')).status).toBe(400)
-    expect(countRequests(first, 'not-json')).toBe(0)
+    expect(countRequests(firstBackend, 'not-json')).toBe(0)
   })
 
   it('relays a compressed response and stores it decompressed', async () => {
     respond = () => ({ status: 200, headers: { 'Content-Encoding': 'gzip' }, body: gzipSync(decline) })
-    expect(await send(world, giftIn('compressed'))).toEqual({ status: 200, body: decline })
+    expect(await send(world, buildGiftCallback('compressed'))).toEqual({ status: 200, body: decline })
     const [event] = await waitForStored(world, 'compressed', 1)
     expect(event!.data['response']).toEqual({ status: 200, body: decline })
   })
@@ -157,7 +157,7 @@ describe('a service that forwards before-hooks to a backend', () => {
         upload.on('error', () => undefined).flushHeaders()
       }
       await expect.poll(async () => (await send(world, otherCallback, otherCallback.CallbackCommand)).status).toBe(503)
-      expect(await send(world, giftIn('overloaded'))).toEqual({ status: 200, body: decline })
+      expect(await send(world, buildGiftCallback('overloaded'))).toEqual({ status: 200, body: decline })
     } finally {
       for (const upload of uploads) {
         upload.destroy()
@@ -167,7 +167,7 @@ describe('a service that forwards before-hooks to a backend', () => {
 
   it("erases an account that appears only in the backend's stored response", async () => {
     respond = () => ({ status: 200, body: String.raw`{"ErrorCode":102100,"ErrorInfo":"blocked by\nzelda"}` })
-    await send(world, giftIn('erasure'))
+    await send(world, buildGiftCallback('erasure'))
     await waitForStored(world, 'erasure', 1)
     await world.api('post', '/v1/erasures').send({ account: 'zelda', mentions: 'replace', reason: 'requested by the user' }).expect(202)
     expect(JSON.stringify((await world.store.events('callback')).map(({ data }) => data))).not.toContain('zelda')
@@ -175,8 +175,8 @@ describe('a service that forwards before-hooks to a backend', () => {
 
   it('relays and stores a hook that is in flight at shutdown', async () => {
     respond = () => sleep(500, { status: 200, body: decline })
-    const response = send(world, giftIn('shutdown'))
-    await expect.poll(() => countRequests(first, 'shutdown'), { interval: 5 }).toBe(1)
+    const response = send(world, buildGiftCallback('shutdown'))
+    await expect.poll(() => countRequests(firstBackend, 'shutdown'), { interval: 5 }).toBe(1)
     await world.restart()
     expect(await response).toEqual({ status: 200, body: decline })
     expect(await readStored(world, 'shutdown')).toMatchObject([{ data: { response: { status: 200, body: decline } } }])
@@ -191,7 +191,7 @@ describe('a service that has no backend for before-hooks', () => {
   afterAll(() => world.close())
 
   it('stores identical gift callbacks as separate events, each with the response that the vendor received', async () => {
-    await Promise.all([1, 2, 3].map(() => world.callback(giftIn('identical')).expect(200, approval)))
+    await Promise.all([1, 2, 3].map(() => world.callback(buildGiftCallback('identical')).expect(200, approval)))
     await world.restart()
     const events = await readStored(world, 'identical')
     expect(events.map(({ data }) => data['response'])).toEqual([1, 2, 3].map(() => ({ status: 200, body: approval })))
@@ -207,12 +207,12 @@ describe('a service that has no backend for before-hooks', () => {
     for (const { id } of [...quarantined, ...quarantined]) {
       await world.api('post', `/v1/quarantine/${id}/replay`).expect(200)
     }
-    const kept = await world.store.events(`callbackKept-${command}`)
-    expect(kept.map(({ data }) => data['response'])).toEqual([1, 2].map(() => ({ status: 200, body: approval })))
+    const storedEvents = await world.store.events(`callbackKept-${command}`)
+    expect(storedEvents.map(({ data }) => data['response'])).toEqual([1, 2].map(() => ({ status: 200, body: approval })))
   })
 
   it('treats imported hooks as duplicates only if they have the same content and line number', async () => {
-    const line = JSON.stringify({ body: giftIn('imported'), receivedAt: '2026-03-26T17:29:16.000Z' })
+    const line = JSON.stringify({ body: buildGiftCallback('imported'), receivedAt: '2026-03-26T17:29:16.000Z' })
     const importLines = (body: object) => world.api('post', '/v1/callbacks/import').send(body)
     await importLines({ lines: [line, line] }).expect(200)
     await importLines({ lines: [line, line] }).expect(200)

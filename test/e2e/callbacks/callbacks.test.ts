@@ -2,21 +2,21 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
 import { createWorld, token, type World } from '../../support/world.js'
 
-const acknowledged = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
-const at = 1_774_546_156_000
+const acknowledgment = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
+const baseTime = 1_774_546_156_000
 
 describe('the callback endpoint', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
-  const created = (roomId: string, EventTime = at, owner: unknown = 'anna') => ({
+  const buildCreateCallback = (roomId: string, EventTime = baseTime, owner: unknown = 'anna') => ({
     CallbackCommand: 'Live.CallbackAfterCreateRoom',
     Operator_Account: 'anna',
     RoomInfo: { RoomId: roomId, RoomName: 'Name', RoomType: 'Live', Owner_Account: owner, CreateTime: Math.floor(EventTime / 1000) },
     EventTime,
   })
-  const ownerChanged = (RoomId: string, from: string, to: string, EventTime: number) => ({
+  const buildOwnerCallback = (RoomId: string, from: string, to: string, EventTime: number) => ({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId,
     EventTime,
@@ -24,12 +24,12 @@ describe('the callback endpoint', () => {
     CurrentOwner_Account: to,
     OriginalOwner_Account: from,
   })
-  const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body
+  const getRoom = async (roomId: string) => (await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body
 
   it('acknowledges every delivery of a duplicate callback but stores it once', async () => {
-    const body = created('cb-1')
+    const body = buildCreateCallback('cb-1')
     for (let i = 0; i < 3; i += 1) {
-      expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
+      expect((await world.callback(body).expect(200)).body).toEqual(acknowledgment)
     }
     const history = await world.api('get', '/v1/rooms/cb-1/history')
     expect(history.body.items).toHaveLength(1)
@@ -37,12 +37,12 @@ describe('the callback endpoint', () => {
   })
 
   it('builds the correct room state and owner history, and flags late events, when callbacks arrive in reverse order', async () => {
-    await world.callback(ownerChanged('cb-2', 'ben', 'carla', at + 2000))
-    await world.callback(created('cb-2', at))
+    await world.callback(buildOwnerCallback('cb-2', 'ben', 'carla', baseTime + 2000))
+    await world.callback(buildCreateCallback('cb-2', baseTime))
     const gap = await world.api('get', '/v1/rooms/cb-2/owners')
     expect(gap.body).toMatchObject({ continuous: false, gaps: [{ life: 1, expected: 'anna', found: 'ben' }] })
-    await world.callback(ownerChanged('cb-2', 'anna', 'ben', at + 1000))
-    expect(await room('cb-2')).toMatchObject({ owner: 'carla', life: 1, origin: 'created' })
+    await world.callback(buildOwnerCallback('cb-2', 'anna', 'ben', baseTime + 1000))
+    expect(await getRoom('cb-2')).toMatchObject({ owner: 'carla', life: 1, origin: 'created' })
     const owners = await world.api('get', '/v1/rooms/cb-2/owners')
     expect(owners.body.continuous).toBe(true)
     expect(owners.body.items.map(({ to, link, late }: Record<string, unknown>) => [to, link, late])).toEqual([
@@ -56,37 +56,37 @@ describe('the callback endpoint', () => {
 
   it('does not lose precision when an account ID is sent as a JSON number above 2^53', async () => {
     await world
-      .callback(JSON.stringify(created('cb-3')).replace('"Owner_Account":"anna"', '"Owner_Account":144115216631667826'), {
+      .callback(JSON.stringify(buildCreateCallback('cb-3')).replace('"Owner_Account":"anna"', '"Owner_Account":144115216631667826'), {
         command: 'Live.CallbackAfterCreateRoom',
       })
       .expect(200)
-    expect((await room('cb-3')).owner).toBe('144115216631667826')
+    expect((await getRoom('cb-3')).owner).toBe('144115216631667826')
   })
 
   it.each(['a/b', 'a%2Fb', 'two words', '-', 'quo"te\'s', 'x'.repeat(48)])('finds a room by the ID %j', async (roomId) => {
-    await world.callback(created(roomId)).expect(200)
-    expect(await room(roomId)).toMatchObject({ roomId, owner: 'anna' })
+    await world.callback(buildCreateCallback(roomId)).expect(200)
+    expect(await getRoom(roomId)).toMatchObject({ roomId, owner: 'anna' })
     const history = await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}/history`)
     expect(history.body.items).toHaveLength(1)
   })
 
   it('acknowledges and quarantines a callback with a 49-byte room ID or an unrecognized body', async () => {
-    const unrecognised = [
-      created('y'.repeat(49)),
+    const unrecognized = [
+      buildCreateCallback('y'.repeat(49)),
       { CallbackCommand: 'Live.CallbackAfterSomethingNew', RoomId: 'cb-4' },
       { CallbackCommand: 'Live.CallbackAfterChangeOwner', RoomId: 7, EventTime: 'soon' },
     ]
-    for (const body of unrecognised) {
-      expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
+    for (const body of unrecognized) {
+      expect((await world.callback(body).expect(200)).body).toEqual(acknowledgment)
     }
-    for (const body of unrecognised) {
+    for (const body of unrecognized) {
       await world.callback(body).expect(200)
     }
     // A real server is shared, so it may contain callbacks from other tests.
-    const kept = (await world.api('get', '/v1/quarantine')).body.items.slice(-unrecognised.length)
-    expect(kept.map(({ command }: { command: string }) => command)).toEqual(unrecognised.map((body) => body.CallbackCommand))
-    expect(JSON.parse(kept[1].callback.body)).toEqual(unrecognised[1])
-    const replayed = await world.api('post', `/v1/quarantine/${kept[1].eventId}/replay`)
+    const quarantined = (await world.api('get', '/v1/quarantine')).body.items.slice(-unrecognized.length)
+    expect(quarantined.map(({ command }: { command: string }) => command)).toEqual(unrecognized.map((body) => body.CallbackCommand))
+    expect(JSON.parse(quarantined[1].callback.body)).toEqual(unrecognized[1])
+    const replayed = await world.api('post', `/v1/quarantine/${quarantined[1].eventId}/replay`)
     expect(replayed.body).toMatchObject({ status: 422, type: '/problems/still-not-recognised' })
   })
 
@@ -97,30 +97,30 @@ describe('the callback endpoint', () => {
     'Mic.CallbackAfterSeatInfoChanged',
   ])('acknowledges %s without storing it, because it does not change the room', async (CallbackCommand) => {
     await world
-      .callback({ CallbackCommand, RoomId: 'cb-5', EventTime: at, EventType: 'Online', EventCause: 'Enter', MemberList: [] })
-      .expect(200, acknowledged)
-    expect((await room('cb-5')).status).toBe(404)
+      .callback({ CallbackCommand, RoomId: 'cb-5', EventTime: baseTime, EventType: 'Online', EventCause: 'Enter', MemberList: [] })
+      .expect(200, acknowledgment)
+    expect((await getRoom('cb-5')).status).toBe(404)
   })
 
   describe('when a request is invalid', () => {
-    const refused = async (
-      test: PromiseLike<{ status: number; headers: Record<string, string>; body: { status: number } }>,
+    const expectRejection = async (
+      request: PromiseLike<{ status: number; headers: Record<string, string>; body: { status: number } }>,
       status: number,
     ) => {
-      const answer = await test
-      expect(answer.status).toBe(status)
-      expect(answer.headers['content-type']).toContain('application/problem+json')
-      expect(answer.body.status).toBe(status)
+      const response = await request
+      expect(response.status).toBe(status)
+      expect(response.headers['content-type']).toContain('application/problem+json')
+      expect(response.body.status).toBe(status)
     }
-    const valid = created('never')
+    const valid = buildCreateCallback('never')
 
     it.each([
       ['not JSON', '{"CallbackCommand":', 400],
       ['malformed JSON', '[1,2}', 400],
       ['empty', '', 400],
-      ['300 KiB', JSON.stringify({ ...created('never'), Padding: 'x'.repeat(300 * 1024) }), 413],
+      ['300 KiB', JSON.stringify({ ...buildCreateCallback('never'), Padding: 'x'.repeat(300 * 1024) }), 413],
     ])('stores nothing for a body that is %s', async (_, body, status) => {
-      await refused(world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }), status)
+      await expectRejection(world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }), status)
     })
 
     it('responds to invalid UTF-8 with 400', async () => {
@@ -132,8 +132,8 @@ describe('the callback endpoint', () => {
         Sign: signCallback(token, requestTime),
       })
       const body = Buffer.concat([Buffer.from('{"RoomId":"'), Buffer.from([0xc3, 0x28]), Buffer.from('"}')])
-      const answer = await fetch(`${world.url}/callbacks/live?${query}`, { method: 'POST', body })
-      expect(answer.status).toBe(400)
+      const response = await fetch(`${world.url}/callbacks/live?${query}`, { method: 'POST', body })
+      expect(response.status).toBe(400)
     })
 
     it.each([
@@ -141,24 +141,24 @@ describe('the callback endpoint', () => {
       ['a wrong Sign', { Sign: '0'.repeat(64) }, 401],
       ['an empty Sign', { Sign: '' }, 401],
       ['a non-numeric RequestTime', { RequestTime: 'now' }, 401],
-    ])('rejects %s: %o', async (_, query, status) => {
-      await refused(world.callback(valid, { query }), status)
+    ])('rejects a callback with %s (%o)', async (_, query, status) => {
+      await expectRejection(world.callback(valid, { query }), status)
     })
 
     it('returns 401 for a two-minute-old signature', async () => {
-      const old = String(Math.floor(Date.now() / 1000) - 120)
-      await refused(world.callback(valid, { query: { RequestTime: old, Sign: signCallback(token, old) } }), 401)
+      const staleTime = String(Math.floor(Date.now() / 1000) - 120)
+      await expectRejection(world.callback(valid, { query: { RequestTime: staleTime, Sign: signCallback(token, staleTime) } }), 401)
     })
 
     it('rejects a missing Sign or SdkAppid, and a parameter that appears twice with different capitalization', async () => {
       const post = (query: string) => world.anonymous.post(`/callbacks/live?${query}`).send(valid)
-      await refused(post('SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom'), 401)
-      await refused(post('CallbackCommand=Live.CallbackAfterCreateRoom'), 403)
-      await refused(post('SdkAppid=1400000000&sdkAppId=1400000000'), 400)
+      await expectRejection(post('SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom'), 401)
+      await expectRejection(post('CallbackCommand=Live.CallbackAfterCreateRoom'), 403)
+      await expectRejection(post('SdkAppid=1400000000&sdkAppId=1400000000'), 400)
     })
 
     it('does not store any of the rejected callbacks', async () => {
-      expect((await room('never')).status).toBe(404)
+      expect((await getRoom('never')).status).toBe(404)
       const metrics = await world.anonymous.get('/metrics')
       expect(metrics.text).toMatch(/live_callbacks_total\{[^}]*result="refused"[^}]*\} [1-9]/)
     })
@@ -172,11 +172,11 @@ describe('the callback endpoint', () => {
       requesttime: requestTime,
       SIGN: signCallback(token, requestTime),
     })
-    const answer = await world.anonymous
+    const response = await world.anonymous
       .post(`/callbacks/live?${query}`)
       .set('Content-Type', 'text/plain')
-      .send(JSON.stringify(created('cb-6')))
-    expect(answer.body).toEqual(acknowledged)
-    expect(await room('cb-6')).toMatchObject({ roomId: 'cb-6' })
+      .send(JSON.stringify(buildCreateCallback('cb-6')))
+    expect(response.body).toEqual(acknowledgment)
+    expect(await getRoom('cb-6')).toMatchObject({ roomId: 'cb-6' })
   })
 })

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
 import { createWorld, sdkAppId, token, type World } from '../../support/world.js'
 
-const updated = (RoomId: string, EventTime: number) => ({
+const buildUpdateCallback = (RoomId: string, EventTime: number) => ({
   CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
   Operator_Account: 'anna',
   RoomInfo: { RoomId, RoomName: `at ${EventTime}` },
@@ -15,7 +15,7 @@ describe('the callback endpoint, given an unusual request', () => {
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
-  const refused = async (): Promise<number> =>
+  const countRejections = async (): Promise<number> =>
     Number(/live_callbacks_total\{[^}]*result="refused"[^}]*\} (\d+)/.exec((await world.anonymous.get('/metrics')).text)?.[1] ?? 0)
 
   /** Uses Node's raw client, because other HTTP clients normalize or reject an invalid Content-Type. */
@@ -23,14 +23,14 @@ describe('the callback endpoint, given an unusual request', () => {
     new Promise((resolve, reject) => {
       const requestTime = String(Math.floor(Date.now() / 1000))
       const sign = signCallback(token, requestTime)
-      const address = new URL(`${world.url}/callbacks/live?SdkAppid=${sdkAppId}&Sign=${sign}&RequestTime=${requestTime}`)
-      const sent = rawRequest(address, { method: 'POST', headers: contentType === undefined ? {} : { 'Content-Type': contentType } })
-      sent.on('response', (answer) => resolve((answer.resume(), answer.statusCode ?? 0))).on('error', reject)
-      sent.end(JSON.stringify(body))
+      const url = new URL(`${world.url}/callbacks/live?SdkAppid=${sdkAppId}&Sign=${sign}&RequestTime=${requestTime}`)
+      const request = rawRequest(url, { method: 'POST', headers: contentType === undefined ? {} : { 'Content-Type': contentType } })
+      request.on('response', (response) => resolve((response.resume(), response.statusCode ?? 0))).on('error', reject)
+      request.end(JSON.stringify(body))
     })
 
   it('accepts a callback URL with a trailing slash', async () => {
-    await world.callback(updated('trailing-slash', 1_774_546_156_000), { path: '/callbacks/live/' }).expect(200)
+    await world.callback(buildUpdateCallback('trailing-slash', 1_774_546_156_000), { path: '/callbacks/live/' }).expect(200)
     expect((await world.api('get', '/v1/rooms/trailing-slash')).status).toBe(200)
   })
 
@@ -38,7 +38,7 @@ describe('the callback endpoint, given an unusual request', () => {
     'accepts a callback with the Content-Type %j',
     async (contentType) => {
       const roomId = `type ${contentType ?? 'none'}`.slice(0, 48)
-      expect(await post(contentType, updated(roomId, 1_774_546_156_000))).toBe(200)
+      expect(await post(contentType, buildUpdateCallback(roomId, 1_774_546_156_000))).toBe(200)
       expect((await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body.info.roomName).toBe('at 1774546156000')
     },
   )
@@ -46,19 +46,19 @@ describe('the callback endpoint, given an unusual request', () => {
   it.each([
     ['that is not JSON', '{', 400],
     ['that is empty', '', 400],
-    ['of 300 KiB', JSON.stringify({ ...updated('edge', 1), pad: 'x'.repeat(300 * 1024) }), 413],
-  ])('rejects a signed body %s and counts the rejection', async (_what, body, status) => {
-    const before = await refused()
+    ['of 300 KiB', JSON.stringify({ ...buildUpdateCallback('edge', 1), pad: 'x'.repeat(300 * 1024) }), 413],
+  ])('rejects a signed body %s and counts the rejection', async (_description, body, status) => {
+    const before = await countRejections()
     await world
       .callback(body)
       .expect(status)
       .expect('Content-Type', /problem\+json/)
-    expect(await refused()).toBe(before + 1)
+    expect(await countRejections()).toBe(before + 1)
   })
 
   it('counts a callback with an invalid signature as one rejection', async () => {
-    const before = await refused()
-    await world.callback(updated('edge', 2), { query: { Sign: '0'.repeat(64) } }).expect(401)
-    expect(await refused()).toBe(before + 1)
+    const before = await countRejections()
+    await world.callback(buildUpdateCallback('edge', 2), { query: { Sign: '0'.repeat(64) } }).expect(401)
+    expect(await countRejections()).toBe(before + 1)
   })
 })

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-const exact = '144115216631667826'
-const create = (roomId: string, owner: string, at: number): string =>
+const longId = '144115216631667826'
+const createBody = (roomId: string, owner: string, at: number): string =>
   `{"CallbackCommand":"Live.CallbackAfterCreateRoom","RoomId":"${roomId}","EventTime":${at},"RoomInfo":{"RoomName":"Morning","Owner_Account":${owner},"CreateTime":${Math.floor(at / 1000)}}}`
-const handOver = (roomId: string, from: string, to: string, at: number): string =>
+const ownerChangeBody = (roomId: string, from: string, to: string, at: number): string =>
   JSON.stringify({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: roomId,
@@ -18,64 +18,64 @@ it('imported rooms are not marked as missing at the vendor while the import is r
   const world = await createWorld({ RECONCILE_RATE: '100' })
   onTestFinished(() => world.close())
   const at = Date.now() - 3_600_000
-  const line = JSON.stringify({ body: create('r-imported', '"anna"', at), receivedAt: new Date(at + 500).toISOString() })
-  const statusOf = async (roomId: string): Promise<string> => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body.status
+  const line = JSON.stringify({ body: createBody('r-imported', '"anna"', at), receivedAt: new Date(at + 500).toISOString() })
+  const getStatus = async (roomId: string): Promise<string> => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body.status
   const importLine = () =>
     world
       .api('post', '/v1/callbacks/import')
       .send({ lines: [line] })
       .expect(200)
   await importLine()
-  await world.callback(JSON.parse(create('r-live', '"anna"', at))).expect(200)
+  await world.callback(JSON.parse(createBody('r-live', '"anna"', at))).expect(200)
   await eventually(
     async () => {
       await importLine()
-      return statusOf('r-live')
+      return getStatus('r-live')
     },
     (status) => status === 'destroyed',
   )
-  expect(await statusOf('r-imported')).toBe('active')
+  expect(await getStatus('r-imported')).toBe('active')
   const { items } = (await world.api('get', '/v1/audit/anomalies?kind=late-callback').expect(200)).body
   expect(items.map(({ roomId }: { roomId: string }) => roomId)).toEqual(['r-live'])
 })
 
 describe('POST /v1/callbacks/import', () => {
   let world: World
-  const begun = Date.parse('2026-03-01T10:00:00.000Z')
+  const startedAt = Date.parse('2026-03-01T10:00:00.000Z')
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
   const send = async (...lines: readonly string[]) =>
     (await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)).body.results
-  const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body
-  const eventsOf = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/history`).expect(200)).body.items
+  const getRoom = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body
+  const getHistory = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/history`).expect(200)).body.items
 
   it('builds a room from year-old callbacks without losing precision in large numbers', async () => {
-    const receivedAt = new Date(begun + 5_000).toISOString()
+    const receivedAt = new Date(startedAt + 5_000).toISOString()
     const lines = [
-      `{"body":${create('r-old', exact, begun)},"receivedAt":"${receivedAt}","clientIp":"192.0.2.7","optPlatform":"RESTAPI"}`,
-      JSON.stringify({ body: handOver('r-old', exact, 'ben', begun + 1_000) }),
+      `{"body":${createBody('r-old', longId, startedAt)},"receivedAt":"${receivedAt}","clientIp":"192.0.2.7","optPlatform":"RESTAPI"}`,
+      JSON.stringify({ body: ownerChangeBody('r-old', longId, 'ben', startedAt + 1_000) }),
     ]
     expect(await send(...lines)).toEqual([{ result: 'recorded' }, { result: 'recorded' }])
-    expect(await room('r-old')).toMatchObject({ owner: 'ben', createdAt: new Date(begun).toISOString(), origin: 'created' })
-    const [first] = await eventsOf('r-old')
+    expect(await getRoom('r-old')).toMatchObject({ owner: 'ben', createdAt: new Date(startedAt).toISOString(), origin: 'created' })
+    const [first] = await getHistory('r-old')
     expect(first).toMatchObject({
       type: 'RoomCreated',
-      changes: expect.arrayContaining([expect.objectContaining({ field: 'owner', before: null, after: exact })]),
+      changes: expect.arrayContaining([expect.objectContaining({ field: 'owner', before: null, after: longId })]),
     })
   })
 
   it('skips a callback that was already received over HTTP, regardless of formatting, and ignores a repeated import', async () => {
-    await world.callback(JSON.parse(create('r-heard', '"anna"', begun))).expect(200)
-    const again = `{"body": ${create('r-heard', '"anna"', begun).replace('{', '{ ')} }`
-    expect(await send(again, again)).toEqual([{ result: 'duplicate' }, { result: 'duplicate' }])
-    expect(await eventsOf('r-heard')).toHaveLength(1)
+    await world.callback(JSON.parse(createBody('r-heard', '"anna"', startedAt))).expect(200)
+    const reformattedLine = `{"body": ${createBody('r-heard', '"anna"', startedAt).replace('{', '{ ')} }`
+    expect(await send(reformattedLine, reformattedLine)).toEqual([{ result: 'duplicate' }, { result: 'duplicate' }])
+    expect(await getHistory('r-heard')).toHaveLength(1)
   })
 
   it('records a line once if it appears twice in one request', async () => {
-    const line = JSON.stringify({ body: create('r-twice', '"anna"', begun) })
+    const line = JSON.stringify({ body: createBody('r-twice', '"anna"', startedAt) })
     expect(await send(line, line)).toEqual([{ result: 'recorded' }, { result: 'duplicate' }])
-    expect(await eventsOf('r-twice')).toHaveLength(1)
+    expect(await getHistory('r-twice')).toHaveLength(1)
   })
 
   it('quarantines or rejects invalid lines with a reason and imports the rest', async () => {
@@ -83,7 +83,7 @@ describe('POST /v1/callbacks/import', () => {
       '{"body":',
       '{"body":[1]}',
       JSON.stringify({ body: '[1]', command: 'Live.CallbackAfterChangeOwner' }),
-      JSON.stringify({ body: create('r-mixed', '"anna"', begun) }),
+      JSON.stringify({ body: createBody('r-mixed', '"anna"', startedAt) }),
       JSON.stringify({ body: '{"CallbackCommand":"Live.CallbackAfterSomethingNew","RoomId":"r-mixed"}' }),
     )
     expect(results).toEqual([
@@ -93,20 +93,22 @@ describe('POST /v1/callbacks/import', () => {
       { result: 'recorded' },
       { result: 'quarantined', why: expect.any(String) },
     ])
-    const kept = (await world.api('get', '/v1/quarantine?limit=500').expect(200)).body.items
-    expect(kept).toContainEqual(expect.objectContaining({ callback: expect.objectContaining({ body: '[1]', receivedFrom: 'import' }) }))
+    const quarantined = (await world.api('get', '/v1/quarantine?limit=500').expect(200)).body.items
+    expect(quarantined).toContainEqual(
+      expect.objectContaining({ callback: expect.objectContaining({ body: '[1]', receivedFrom: 'import' }) }),
+    )
   })
 
   it('orders events by string timestamps, and rejects a line whose time cannot be parsed', async () => {
-    const change = (from: string, to: string, EventTime: unknown, more: object = {}): string =>
-      JSON.stringify({ body: { ...JSON.parse(handOver('r-text', from, to, 0)), EventTime }, ...more })
+    const buildChangeLine = (from: string, to: string, EventTime: unknown, extraFields: object = {}): string =>
+      JSON.stringify({ body: { ...JSON.parse(ownerChangeBody('r-text', from, to, 0)), EventTime }, ...extraFields })
     expect(
       await send(
-        change('ben', 'cid', '2026-03-01T12:00:00.000+01:00'),
-        change('anna', 'ben', '2026-03-01 10:00:00.000'),
-        change('cid', 'dan', 'at noon'),
-        change('cid', 'dan', Date.now() + 3_600_000),
-        change('cid', 'eve', 'at noon', { receivedAt: '2026-03-01T13:00:00Z' }),
+        buildChangeLine('ben', 'cid', '2026-03-01T12:00:00.000+01:00'),
+        buildChangeLine('anna', 'ben', '2026-03-01 10:00:00.000'),
+        buildChangeLine('cid', 'dan', 'at noon'),
+        buildChangeLine('cid', 'dan', Date.now() + 3_600_000),
+        buildChangeLine('cid', 'eve', 'at noon', { receivedAt: '2026-03-01T13:00:00Z' }),
       ),
     ).toEqual([
       { result: 'recorded' },
@@ -125,16 +127,19 @@ describe('POST /v1/callbacks/import', () => {
   })
 
   it('ignores an event timestamp that is later than the time the callback was received', async () => {
-    const receivedAt = new Date(begun).toISOString()
-    const later = begun + 3_600_000
+    const receivedAt = new Date(startedAt).toISOString()
+    const futureTime = startedAt + 3_600_000
     await send(
-      JSON.stringify({ body: create('r-future', '"anna"', begun - 60_000), receivedAt }),
-      JSON.stringify({ body: handOver('r-future', 'anna', 'ben', later), receivedAt }),
-      JSON.stringify({ body: handOver('r-future', 'ben', 'carla', begun + 60_000), receivedAt: new Date(begun + 60_500).toISOString() }),
+      JSON.stringify({ body: createBody('r-future', '"anna"', startedAt - 60_000), receivedAt }),
+      JSON.stringify({ body: ownerChangeBody('r-future', 'anna', 'ben', futureTime), receivedAt }),
+      JSON.stringify({
+        body: ownerChangeBody('r-future', 'ben', 'carla', startedAt + 60_000),
+        receivedAt: new Date(startedAt + 60_500).toISOString(),
+      }),
     )
-    expect(await room('r-future')).toMatchObject({ owner: 'carla' })
+    expect(await getRoom('r-future')).toMatchObject({ owner: 'carla' })
     const { items } = (await world.api('get', '/v1/rooms/r-future/owners').expect(200)).body
-    expect(items.map(({ to, since }: { to: string; since: string }) => [to, since < new Date(later).toISOString()])).toEqual([
+    expect(items.map(({ to, since }: { to: string; since: string }) => [to, since < new Date(futureTime).toISOString()])).toEqual([
       ['anna', true],
       ['ben', true],
       ['carla', true],

@@ -14,21 +14,22 @@ describe('the detection of missing callbacks', () => {
   })
   afterAll(() => world.close())
 
-  /** Reads every place where an operator can see missing callbacks. The counts may differ while the index catches up. */
-  const said = async () => {
+  /** Reads every endpoint that reports missing callbacks. Their counts may differ while the room index catches up. */
+  const readIndicators = async () => {
     const report = (await world.api('get', '/v1/callbacks').expect(200)).body.unreportedChanges
     const status = (await world.api('get', '/v1/status').expect(200)).body.callbacks.unreportedChanges
     const ready = (await world.anonymous.get('/health/ready').expect(200)).body
     const [, metric] = /^room_ledger_unreported_changes (\d+)$/m.exec((await world.anonymous.get('/metrics')).text)!
-    const numbers = new Set([report.lastHour, status.lastHour, ready.details.callbacks.unreportedChangesLastHour, Number(metric)])
-    return [[...numbers].join(' or '), report.callbacksMissing, ready.callbacks]
+    const counts = new Set([report.lastHour, status.lastHour, ready.details.callbacks.unreportedChangesLastHour, Number(metric)])
+    return [[...counts].join(' or '), report.callbacksMissing, ready.callbacks]
   }
-  const until = (...wanted: unknown[]) => eventually(said, (now) => JSON.stringify(now) === JSON.stringify(wanted))
+  const waitForIndicators = (...expected: unknown[]) =>
+    eventually(readIndicators, (actual) => JSON.stringify(actual) === JSON.stringify(expected))
 
   it('does not warn about changes for which the vendor never sends callbacks', async () => {
     const { body } = await steps.update('heard', { notice: 'Hello' })
     expect(await steps.ended(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
-    expect(await said()).toEqual(['0', false, 'connected'])
+    expect(await readIndicators()).toEqual(['0', false, 'connected'])
   })
 
   it('stops counting a change as unreported once its late callback arrives', async () => {
@@ -36,16 +37,16 @@ describe('the detection of missing callbacks', () => {
     const { updatedAt } = await steps.room('late')
     await steps.act('dissolve', 'late')
     await steps.reconcile('late').expect(200)
-    await until('1', true, 'callbacks-missing')
-    const late = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'late', EventTime: Date.parse(updatedAt) + 1 }
-    await world.callback({ ...late, EventType: 'DestroyByUser' }).expect(200)
-    await until('0', false, 'connected')
+    await waitForIndicators('1', true, 'callbacks-missing')
+    const lateCallback = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'late', EventTime: Date.parse(updatedAt) + 1 }
+    await world.callback({ ...lateCallback, EventType: 'DestroyByUser' }).expect(200)
+    await waitForIndicators('0', false, 'connected')
   })
 
   it('reports the number of unreported changes, even across a restart, until callbacks resume', async () => {
     await steps.faults({ drop: 1 })
-    const asked = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
-    for (const { body } of asked) {
+    const responses = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
+    for (const { body } of responses) {
       await steps.ended(body.operationId)
     }
     await steps.act('transferOwner', 'unheard', { newOwner: 'mia' })
@@ -53,18 +54,18 @@ describe('the detection of missing callbacks', () => {
     for (const roomId of ['unheard', 'gone']) {
       await steps.reconcile(roomId).expect(200)
     }
-    await until('5', true, 'callbacks-missing')
+    await waitForIndicators('5', true, 'callbacks-missing')
     expect((await world.anonymous.get('/metrics')).text).toContain('\nroom_ledger_unreported_owner_changes 1\n')
     const { items } = (await world.api('get', '/v1/callbacks/missing').expect(200)).body
     expect(items.map(({ roomId }: { roomId: string }) => roomId).toSorted()).toEqual(['gone', 'heard', 'heard', 'made', 'unheard'])
     await world.restart()
-    await until('5', true, 'callbacks-missing')
+    await waitForIndicators('5', true, 'callbacks-missing')
 
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_700_000 })
     onTestFinished(() => void vi.useRealTimers())
-    await until('0', true, 'callbacks-missing')
-    const renamed = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', RoomInfo: { RoomId: 'made', RoomName: 'Third' } }
-    await world.callback({ ...renamed, EventTime: Date.now() }).expect(200)
-    await until('0', false, 'connected')
+    await waitForIndicators('0', true, 'callbacks-missing')
+    const renameCallback = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', RoomInfo: { RoomId: 'made', RoomName: 'Third' } }
+    await world.callback({ ...renameCallback, EventTime: Date.now() }).expect(200)
+    await waitForIndicators('0', false, 'connected')
   })
 })

@@ -3,8 +3,8 @@ import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** Different ways to serialize the same content. */
-const written: readonly (readonly [how: string, write: (text: string) => string])[] = [
-  ['with its keys in a different order', (text) => JSON.stringify(turned(JSON.parse(text)))],
+const serializers: readonly (readonly [how: string, write: (text: string) => string])[] = [
+  ['with its keys in a different order', (text) => JSON.stringify(reverseKeys(JSON.parse(text)))],
   ['with indentation', (text) => JSON.stringify(JSON.parse(text), null, 2)],
   ['with a trailing newline', (text) => `${text}\n`],
   ['with a byte order mark', (text) => `\uFEFF${text}`],
@@ -12,20 +12,20 @@ const written: readonly (readonly [how: string, write: (text: string) => string]
   ['with an escape sequence in a key', (text) => text.replace('"RoomId"', String.raw`"\u0052oomId"`)],
   ['with escaped slashes', (text) => text.replaceAll('/', String.raw`\/`)],
 ]
-const turned = (value: unknown): unknown =>
+const reverseKeys = (value: unknown): unknown =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
     ? Object.fromEntries(
         Object.entries(value)
           .toReversed()
-          .map(([key, inner]) => [key, turned(inner)]),
+          .map(([key, inner]) => [key, reverseKeys(inner)]),
       )
     : value
 
 describe('a repeated callback that is serialized differently', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
-  const room = (name: string): string => `${world.startedAt}-${name}`
-  const facts = async (roomId: string) => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
+  const uniqueRoomId = (name: string): string => `${world.startedAt}-${name}`
+  const readEventTypes = async (roomId: string) => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
   const send = (text: string, command: string) => world.callback(text, { command }).expect(200)
 
   beforeAll(async () => {
@@ -34,30 +34,30 @@ describe('a repeated callback that is serialized differently', () => {
   })
   afterAll(() => world.close())
 
-  it.each(written)("does not change the room's history when all of its callbacks are resent %s", async (how, write) => {
-    const RoomId = room(`é/${written.findIndex(([other]) => other === how)}`)
+  it.each(serializers)("does not change the room's history when all of its callbacks are resent %s", async (description, reserialize) => {
+    const RoomId = uniqueRoomId(`é/${serializers.findIndex(([candidate]) => candidate === description)}`)
     const at = Date.now() - 60_000
-    const life = [
+    const callbacks = [
       ['CreateRoom', { RoomInfo: { RoomId, RoomName: 'Café/Bar', Owner_Account: 'anna', Category: [1, 2] }, EventTime: at }],
       ['ChangeOwner', { RoomId, CurrentOwner_Account: 'ben', OriginalOwner_Account: 'anna', EventTime: at + 1 }],
       ['SetMetadata', { RoomId, Metadata: [{ Key: '__proto__', Value: 'é/' }] }],
       ['DestroyRoom', { RoomId, EventType: 'DestroyByUser', Statistic: { TotalViewers: 1, TotalGiftsSent: 2 }, EventTime: at + 2 }],
     ] as const
-    const texts = life.map(
+    const serializedCallbacks = callbacks.map(
       ([name, body]) => [`Live.CallbackAfter${name}`, JSON.stringify({ CallbackCommand: `Live.CallbackAfter${name}`, ...body })] as const,
     )
-    for (const [command, text] of texts) {
+    for (const [command, text] of serializedCallbacks) {
       await send(text, command)
     }
-    for (const [command, text] of texts) {
-      expect(JSON.parse(write(text).replace(/^\uFEFF/, ''))).toEqual(JSON.parse(text))
-      await send(write(text), command)
+    for (const [command, text] of serializedCallbacks) {
+      expect(JSON.parse(reserialize(text).replace(/^\uFEFF/, ''))).toEqual(JSON.parse(text))
+      await send(reserialize(text), command)
     }
     await world.restart()
-    for (const [command, text] of texts.toReversed()) {
-      await send(write(text), command)
+    for (const [command, text] of serializedCallbacks.toReversed()) {
+      await send(reserialize(text), command)
     }
-    expect(await facts(RoomId)).toEqual(['RoomCreated', 'OwnerChanged', 'RoomMetadataSet', 'RoomDestroyed'])
+    expect(await readEventTypes(RoomId)).toEqual(['RoomCreated', 'OwnerChanged', 'RoomMetadataSet', 'RoomDestroyed'])
     expect(await steps.owners(RoomId)).toMatchObject({ continuous: true, gaps: [] })
     expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
   })
@@ -65,39 +65,40 @@ describe('a repeated callback that is serialized differently', () => {
   it('is ignored even if its timestamp was too far in the future at first but has since become plausible', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() })
     onTestFinished(() => void vi.useRealTimers())
-    const RoomId = room('ahead')
+    const RoomId = uniqueRoomId('ahead')
     const body = { CallbackCommand: 'Live.CallbackAfterChangeOwner', RoomId, CurrentOwner_Account: 'ben', EventTime: Date.now() + 60_700 }
     await send(JSON.stringify(body), body.CallbackCommand)
     vi.setSystemTime(Date.now() + 1500)
     await send(JSON.stringify(body), body.CallbackCommand)
-    const [fact, ...more] = await world.store.events(`room-${RoomId}`)
+    const [fact, ...otherEvents] = await world.store.events(`room-${RoomId}`)
     expect(fact!.metadata).toMatchObject({ timeSource: 'received', claimedAt: new Date(body.EventTime).toISOString() })
-    expect(more).toEqual([])
+    expect(otherEvents).toEqual([])
   })
 
   it('counts as a new callback if a value, the order of a list, or the set of keys differs', async () => {
-    const RoomId = room('others')
+    const RoomId = uniqueRoomId('others')
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', RoomInfo: { RoomId, Category: [1, 2] }, EventTime: Date.now() }
     const bodies = [body, { ...body, RoomInfo: { RoomId, Category: [2, 1] } }, { ...body, Extra: 1 }, { ...body, Extra: '1' }]
-    for (const other of bodies) {
-      await send(JSON.stringify(other), body.CallbackCommand)
+    for (const variant of bodies) {
+      await send(JSON.stringify(variant), body.CallbackCommand)
     }
-    expect(await facts(RoomId)).toHaveLength(4)
+    expect(await readEventTypes(RoomId)).toHaveLength(4)
   })
 
   it.each([
     ['callbackQuarantine', 'Live.CallbackAfterSomethingNew'],
     ['callbackKept', 'Live.CallbackAfterMemberStateChanged'],
   ])('is stored only once in the %s stream, with the body of the first delivery', async (category, CallbackCommand) => {
-    const text = JSON.stringify({ CallbackCommand, RoomId: room('aside/é'), EventTime: 1, MemberList: [] })
+    const text = JSON.stringify({ CallbackCommand, RoomId: uniqueRoomId('aside/é'), EventTime: 1, MemberList: [] })
     await send(text, CallbackCommand)
-    for (const [, write] of written) {
-      await send(write(text), CallbackCommand)
+    for (const [, reserialize] of serializers) {
+      await send(reserialize(text), CallbackCommand)
     }
-    const kept = (await world.store.events(`${category}-`)).filter(
-      ({ metadata }) => (JSON.parse((metadata['callback'] as { body: string }).body) as { RoomId: string }).RoomId === room('aside/é'),
+    const storedEvents = (await world.store.events(`${category}-`)).filter(
+      ({ metadata }) =>
+        (JSON.parse((metadata['callback'] as { body: string }).body) as { RoomId: string }).RoomId === uniqueRoomId('aside/é'),
     )
-    expect(kept.map(({ metadata }) => (metadata['callback'] as { body: string }).body)).toEqual([text])
-    expect(kept[0]!.metadata['callback']).toMatchObject({ contentSha256: expect.stringMatching(/^[0-9a-f]{64}$/) })
+    expect(storedEvents.map(({ metadata }) => (metadata['callback'] as { body: string }).body)).toEqual([text])
+    expect(storedEvents[0]!.metadata['callback']).toMatchObject({ contentSha256: expect.stringMatching(/^[0-9a-f]{64}$/) })
   })
 })

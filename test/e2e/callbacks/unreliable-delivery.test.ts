@@ -34,18 +34,18 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
     await steps.act('transferOwner', roomId, { account: 'erik', newOwner: 'fay' })
     await world.sandbox.idle()
 
-    const truth = await steps.truth(roomId)
+    const vendorRoom = await steps.truth(roomId)
     const { info, ...room } = await steps.room(roomId)
-    expect(room).toMatchObject({ status: truth.status, life: 2, owner: 'fay', admins: truth.admins, destroyedAt: null })
+    expect(room).toMatchObject({ status: vendorRoom.status, life: 2, owner: 'fay', admins: vendorRoom.admins, destroyedAt: null })
     // The ledger reports only what the callbacks said about the room.
-    expect({ ...truth.info, roomType: 'Live' }).toMatchObject(info)
+    expect({ ...vendorRoom.info, roomType: 'Live' }).toMatchObject(info)
     const history: Entry[] = await eventually(
       () => steps.history(roomId),
       (items) => items.length >= 16,
     )
-    const told = steps.told(roomId)
-    expect(history).toHaveLength(told.length)
-    expect(new Set(history.map(({ eventId }) => eventId)).size).toBe(told.length)
+    const vendorCallbacks = steps.told(roomId)
+    expect(history).toHaveLength(vendorCallbacks.length)
+    expect(new Set(history.map(({ eventId }) => eventId)).size).toBe(vendorCallbacks.length)
     const trail = await steps.owners(roomId)
     expect(trail).toMatchObject({ continuous: true, gaps: [] })
     expect(trail.items.map(({ life, to }: { life: number; to: string }) => [life, to])).toEqual([
@@ -56,24 +56,24 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
     ])
   })
 
-  const at = Date.now() - 60_000
-  const created = (RoomId: string) => ({
+  const baseTime = Date.now() - 60_000
+  const buildCreateCallback = (RoomId: string) => ({
     CallbackCommand: 'Live.CallbackAfterCreateRoom',
     Operator_Account: 'anna',
     RoomInfo: { RoomId, RoomName: 'Name', RoomType: 'Live', Owner_Account: 'anna' },
-    EventTime: at,
+    EventTime: baseTime,
   })
-  const destroyed = (RoomId: string) => ({
+  const buildDestroyCallback = (RoomId: string) => ({
     CallbackCommand: 'Live.CallbackAfterDestroyRoom',
     Operator_Account: 'anna',
     RoomId,
     EventType: 'DestroyByUser',
-    EventTime: at + 1000,
+    EventTime: baseTime + 1000,
   })
-  const changed = (RoomId: string) => ({
+  const buildOwnerCallback = (RoomId: string) => ({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId,
-    EventTime: at + 2000,
+    EventTime: baseTime + 2000,
     Operator_Account: 'anna',
     CurrentOwner_Account: 'ben',
     OriginalOwner_Account: 'anna',
@@ -82,7 +82,7 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
   it('reopens a destroyed room when a newer event arrives and the room exists at the vendor', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'undead', { account: 'ben', roomName: 'Alive' })
-    for (const body of [created('undead'), destroyed('undead'), changed('undead')]) {
+    for (const body of [buildCreateCallback('undead'), buildDestroyCallback('undead'), buildOwnerCallback('undead')]) {
       await world.callback(body).expect(200)
     }
     const room = await eventually(
@@ -103,14 +103,14 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
   })
 
   it('keeps a room destroyed when a newer event arrives but the room does not exist at the vendor', async () => {
-    for (const body of [created('dead'), destroyed('dead'), changed('dead')]) {
+    for (const body of [buildCreateCallback('dead'), buildDestroyCallback('dead'), buildOwnerCallback('dead')]) {
       await world.callback(body).expect(200)
     }
     await steps.reconcile('dead').expect(200)
     expect(await steps.room('dead')).toMatchObject({ status: 'destroyed', life: 1, owner: 'anna', destroyCause: 'DestroyByUser' })
     const history: Entry[] = await eventually(
       () => steps.history('dead'),
-      // The check that finds no room is eventually recorded too.
+      // The reconciliation check that finds no room is eventually recorded too, as a fourth entry.
       (items) => items.length >= 3,
     )
     expect(history[2]).toMatchObject({ type: 'OwnerChanged', afterDestroy: true })
@@ -138,11 +138,11 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
     await steps.faults({ drop: 1 })
     await steps.act('dissolve', 'gone')
     await steps.act('transferOwner', 'given', { newOwner: 'ben' })
-    const gone = await steps.reconcile('gone').expect(200)
-    expect(gone.body).toMatchObject({ status: 'destroyed', destroyCause: null, statistics: null, owner: 'anna' })
-    expect(Date.parse(gone.body.destroyedAt)).toBeGreaterThanOrEqual(before)
-    const given = await steps.reconcile('given').expect(200)
-    expect(given.body).toMatchObject({ status: 'active', owner: 'ben' })
+    const destroyedRoom = await steps.reconcile('gone').expect(200)
+    expect(destroyedRoom.body).toMatchObject({ status: 'destroyed', destroyCause: null, statistics: null, owner: 'anna' })
+    expect(Date.parse(destroyedRoom.body.destroyedAt)).toBeGreaterThanOrEqual(before)
+    const transferredRoom = await steps.reconcile('given').expect(200)
+    expect(transferredRoom.body).toMatchObject({ status: 'active', owner: 'ben' })
     expect((await steps.owners('given')).items).toMatchObject([
       { to: 'anna' },
       { from: null, to: 'ben', link: 'gap', timeSource: 'observed', occurredAfter: expect.any(String), actor: { kind: 'system' } },
@@ -153,8 +153,8 @@ describe('the ledger, given late, duplicated, reordered, or lost callbacks', () 
     const unknown = await steps.reconcile('nobody')
     expect([unknown.status, unknown.body.type]).toEqual([404, '/problems/not-found'])
     await steps.faults({ http502: 1 })
-    const away = await steps.reconcile('given')
-    expect([away.status, away.body.type]).toEqual([502, '/problems/vendor-unclear'])
+    const unreachable = await steps.reconcile('given')
+    expect([unreachable.status, unreachable.body.type]).toEqual([502, '/problems/vendor-unclear'])
     expect((await world.reader('post', '/v1/rooms/given/reconcile')).status).toBe(403)
   })
 })

@@ -64,13 +64,13 @@ describe('the handling of room creation options', () => {
     ['isUnlimitedRoomEnabled', 'true'],
     ['isCloudRecordEnabled', 1],
     ['isCloudRecordEnabled', null],
-  ])('rejects %s: %j', async (field, value) => {
+  ])('rejects the option %s with the invalid value %j', async (field, value) => {
     const { body } = await steps.create(uniqueId('invalid'), { [field]: value }).expect(400)
     expect(Object.keys(body.errors)).toEqual([field])
   })
 
   it.each([{ maxSeatCount: 6 }, { isUnlimitedRoomEnabled: true }, { isCloudRecordEnabled: true }])(
-    'rejects %j in an update',
+    'rejects the creation-only option %j in an update',
     async (info) => {
       await steps.update(uniqueId('update'), info).expect(400)
     },

@@ -17,48 +17,48 @@ const factTypes = {
   'destroy-room': 'RoomDestroyed',
 } as const
 
-const apiOf = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path
+const parseApiName = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path
 
 describe('the service, while running an operation', () => {
   let world: World
-  let line: Relay
+  let relay: Relay
   let steps: ReturnType<typeof stepsIn>
-  let around: (api: string) => Promise<(() => Promise<unknown>) | undefined>
-  const types = async (roomId: string): Promise<string[]> => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
-  const callsOf = (api: string, roomId: string): number =>
-    line.exchanges.filter(({ path, body }) => apiOf(path) === api && body.includes(`"${roomId}"`)).length
+  let interceptCall: (api: string) => Promise<(() => Promise<unknown>) | undefined>
+  const readEventTypes = async (roomId: string): Promise<string[]> => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
+  const countCalls = (api: string, roomId: string): number =>
+    relay.exchanges.filter(({ path, body }) => parseApiName(path) === api && body.includes(`"${roomId}"`)).length
 
   beforeAll(async () => {
-    around = async () => undefined
-    line = await createRelay(
+    interceptCall = async () => undefined
+    relay = await createRelay(
       () => world.sandbox.url,
-      (path) => around(apiOf(path)),
+      (path) => interceptCall(parseApiName(path)),
     )
-    world = await createWorld({ LIVE_BASE_URL: line.url, CONFIRMATION_TIMEOUT_MS: '300', LIVE_TIMEOUT_MS: '2000' })
+    world = await createWorld({ LIVE_BASE_URL: relay.url, CONFIRMATION_TIMEOUT_MS: '300', LIVE_TIMEOUT_MS: '2000' })
     steps = stepsIn(world)
   })
   afterEach(async () => {
-    around = async () => undefined
+    interceptCall = async () => undefined
     await steps.faults()
   })
   afterAll(async () => {
     await world.close()
-    await line.close()
+    await relay.close()
   })
 
   it.each(commandKinds)('stores the %s request before the vendor receives the call, and stores no outcome at that point', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
-    let found: string[] = []
-    around = async (api) => {
+    let typesAtCall: string[] = []
+    interceptCall = async (api) => {
       if (api === vendorApi[kind]) {
-        found = await types(roomId)
+        typesAtCall = await readEventTypes(roomId)
       }
       return undefined
     }
-    const answer = await steps.command(kind, roomId).set('Prefer', 'wait=10')
-    expect(answer.body).toMatchObject({ kind, status: 'confirmed' })
-    expect(found.at(-1)).toBe(requestTypes[kind])
+    const response = await steps.command(kind, roomId).set('Prefer', 'wait=10')
+    expect(response.body).toMatchObject({ kind, status: 'confirmed' })
+    expect(typesAtCall.at(-1)).toBe(requestTypes[kind])
   })
 
   it.each(commandKinds)(
@@ -66,21 +66,21 @@ describe('the service, while running an operation', () => {
     async (kind) => {
       const roomId = `${world.startedAt}-overtaken-${kind}`
       await steps.prepare(kind, roomId)
-      let before: string[] = []
-      around = async (api) =>
+      let typesBeforeResponse: string[] = []
+      interceptCall = async (api) =>
         api === vendorApi[kind]
           ? async () =>
-              (before = await eventually(
-                () => types(roomId),
-                (known) => known.at(-1) === factTypes[kind],
+              (typesBeforeResponse = await eventually(
+                () => readEventTypes(roomId),
+                (storedTypes) => storedTypes.at(-1) === factTypes[kind],
               ))
           : undefined
-      const answer = await steps.command(kind, roomId)
-      expect(before.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
-      expect(answer.status).toBe(200)
-      expect(answer.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
-      expect(await types(roomId)).toEqual([...before, 'RequestAccepted'])
-      expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+      const response = await steps.command(kind, roomId)
+      expect(typesBeforeResponse.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
+      expect(response.status).toBe(200)
+      expect(response.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
+      expect(await readEventTypes(roomId)).toEqual([...typesBeforeResponse, 'RequestAccepted'])
+      expect(countCalls(vendorApi[kind], roomId)).toBe(1)
     },
   )
 
@@ -90,29 +90,32 @@ describe('the service, while running an operation', () => {
     const first = await send()
     expect(first.status).toBe(404)
     expect(first.body).toMatchObject({ type: '/problems/room-not-at-vendor', vendor: { errorCode: 100004 } })
-    const again = await send()
-    expect({ status: again.status, operationId: again.body.operationId }).toEqual({ status: 404, operationId: first.body.operationId })
-    expect(callsOf('destroy_room', roomId)).toBe(1)
+    const replayed = await send()
+    expect({ status: replayed.status, operationId: replayed.body.operationId }).toEqual({
+      status: 404,
+      operationId: first.body.operationId,
+    })
+    expect(countCalls('destroy_room', roomId)).toBe(1)
   })
 
   it('returns 404 when a throttled destroy request is retried and the room no longer exists', async () => {
     const roomId = `${world.startedAt}-throttled`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ failWith: 60007, commands: ['destroy_room'] })
-    let tries = 0
-    around = async (api) => {
+    let attempts = 0
+    interceptCall = async (api) => {
       if (api !== 'destroy_room') {
         return undefined
       }
-      tries += 1
+      attempts += 1
       // The first attempt is throttled, and another client destroys the room before the retry.
-      return tries === 1 ? async () => (await steps.faults(), await steps.act('dissolve', roomId)) : undefined
+      return attempts === 1 ? async () => (await steps.faults(), await steps.act('dissolve', roomId)) : undefined
     }
-    const answer = await steps.destroy(roomId)
-    expect(tries).toBe(2)
-    expect(answer.status).toBe(404)
-    expect(await steps.operation(answer.body.operationId)).toMatchObject({ status: 'rejected', vendor: { errorCode: 100004 } })
-    // The other client's action has its own callback.
+    const response = await steps.destroy(roomId)
+    expect(attempts).toBe(2)
+    expect(response.status).toBe(404)
+    expect(await steps.operation(response.body.operationId)).toMatchObject({ status: 'rejected', vendor: { errorCode: 100004 } })
+    // The vendor still sends a callback for the other client's action.
     expect(
       await eventually(
         () => steps.room(roomId),
@@ -125,10 +128,10 @@ describe('the service, while running an operation', () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })
-    const answer = await steps.destroy(roomId)
-    expect(answer.body).toMatchObject({ status: 'unresolved', cause: 'timeout' })
-    expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-    expect(callsOf('destroy_room', roomId)).toBe(1)
+    const response = await steps.destroy(roomId)
+    expect(response.body).toMatchObject({ status: 'unresolved', cause: 'timeout' })
+    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(countCalls('destroy_room', roomId)).toBe(1)
   })
 
   it.each([
@@ -140,17 +143,17 @@ describe('the service, while running an operation', () => {
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)
     }
-    // This keeps the operations open until the service stops.
+    // The long confirmation timeout keeps the operations open until the service stops.
     await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000', LIVE_TIMEOUT_MS: '300' })
     await steps.faults({ ...faults, commands: Object.values(vendorApi) })
-    const open = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.command(kind, roomId)).body))
+    const openOperations = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.command(kind, roomId)).body))
     await world.restart()
     await steps.faults()
-    for (const { operationId } of open) {
+    for (const { operationId } of openOperations) {
       expect(await steps.ended(operationId)).toMatchObject({ status })
     }
     for (const { kind, roomId } of rooms) {
-      expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+      expect(countCalls(vendorApi[kind], roomId)).toBe(1)
     }
   })
 })

@@ -12,22 +12,22 @@ import { createWorld, type World } from '../../support/world.js'
 
 describe('an Idempotency-Key', () => {
   let world: World
-  let line: Relay
+  let relay: Relay
   let steps: ReturnType<typeof stepsIn>
-  const room = (name: string): string => `${world.startedAt}-${name}`
+  const uniqueRoomId = (name: string): string => `${world.startedAt}-${name}`
   const otherSecret = 'another-secret'
-  const giveAsOther = (url: string, roomId: string, key: string) =>
+  const changeOwnerWithOtherKey = (url: string, roomId: string, key: string) =>
     request(url)
       .put(`/v1/rooms/${encodeURIComponent(roomId)}/owner`)
       .set('Authorization', `Bearer ${otherSecret}`)
       .set('Idempotency-Key', key)
       .send({ newOwner: 'carla' })
-  const writes = (): number => line.exchanges.filter(({ path }) => !path.includes('/get_')).length
+  const countVendorWrites = (): number => relay.exchanges.filter(({ path }) => !path.includes('/get_')).length
 
   beforeAll(async () => {
-    line = await createRelay(() => world.sandbox.url)
+    relay = await createRelay(() => world.sandbox.url)
     world = await createWorld({
-      LIVE_BASE_URL: line.url,
+      LIVE_BASE_URL: relay.url,
       CONFIRMATION_TIMEOUT_MS: '300',
     })
     steps = stepsIn(world)
@@ -40,7 +40,7 @@ describe('an Idempotency-Key', () => {
   afterEach(() => steps.faults())
   afterAll(async () => {
     await world.close()
-    await line.close()
+    await relay.close()
   })
 
   it.each([
@@ -49,7 +49,7 @@ describe('an Idempotency-Key', () => {
     ['left without an answer', { acceptThenTimeout: 1 }],
     ['never done', { timeout: 1 }],
   ] as const)('prevents a command from running again when it is resent after a restart (first attempt: %s)', async (name, faults) => {
-    const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
+    const rooms = commandKinds.map((kind) => ({ kind, roomId: uniqueRoomId(`${name.length}-${kind}`) }))
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)
     }
@@ -59,19 +59,19 @@ describe('an Idempotency-Key', () => {
     }
     await steps.faults({ ...faults, commands: Object.values(vendorApi) })
     const send = async () => {
-      const answers = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
-      return answers.map(({ body }) => body.operationId as string)
+      const responses = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
+      return responses.map(({ body }) => body.operationId as string)
     }
-    const first = await send()
-    expect(new Set(first).size).toBe(4)
-    for (const operationId of first) {
+    const operationIds = await send()
+    expect(new Set(operationIds).size).toBe(4)
+    for (const operationId of operationIds) {
       await steps.ended(operationId)
     }
     await steps.faults()
-    const before = writes()
+    const before = countVendorWrites()
     await world.restart()
-    expect(await send()).toEqual(first)
-    expect(writes()).toBe(before)
+    expect(await send()).toEqual(operationIds)
+    expect(countVendorWrites()).toBe(before)
     for (const { roomId } of rooms) {
       const requests = (await world.store.events(`room-${roomId}`)).filter(({ type }) => type.endsWith('Requested'))
       expect(new Set(requests.map(({ data }) => data['operationId'])).size).toBe(requests.length)
@@ -79,67 +79,70 @@ describe('an Idempotency-Key', () => {
   })
 
   it('causes a 422 and has no side effects if it is reused after a restart with a different body, reason, room, or command', async () => {
-    const [one, other] = [room('body'), room('body-2')]
-    for (const roomId of [one, other]) {
+    const [firstRoomId, secondRoomId] = [uniqueRoomId('body'), uniqueRoomId('body-2')]
+    for (const roomId of [firstRoomId, secondRoomId]) {
       await steps.prepare('update-room', roomId)
     }
-    const key = { 'Idempotency-Key': room('key') }
+    const key = { 'Idempotency-Key': uniqueRoomId('key') }
     await steps
-      .update(one, { roomName: 'x', category: [1] })
+      .update(firstRoomId, { roomName: 'x', category: [1] })
       .set(key)
       .set('Prefer', 'wait=10')
       .expect(200)
     await world.restart()
-    const before = writes()
+    const before = countVendorWrites()
     await steps
-      .update(one, { roomName: 'y', category: [1] })
+      .update(firstRoomId, { roomName: 'y', category: [1] })
       .set(key)
       .expect(422)
     await steps
-      .update(one, { roomName: 'x', category: [1], reason: 'why' })
+      .update(firstRoomId, { roomName: 'x', category: [1], reason: 'why' })
       .set(key)
       .expect(422)
     await steps
-      .update(other, { roomName: 'x', category: [1] })
+      .update(secondRoomId, { roomName: 'x', category: [1] })
       .set(key)
       .expect(422)
-    await steps.destroy(one).set(key).expect(422)
-    expect(writes()).toBe(before)
+    await steps.destroy(firstRoomId).set(key).expect(422)
+    expect(countVendorWrites()).toBe(before)
     // The order of the fields does not matter.
     await steps
-      .update(one, { category: [1], roomName: 'x' })
+      .update(firstRoomId, { category: [1], roomName: 'x' })
       .set(key)
       .expect(200)
-    expect(writes()).toBe(before)
+    expect(countVendorWrites()).toBe(before)
   })
 
   it('starts a separate operation when another credential uses it', async () => {
-    const roomId = room('two')
+    const roomId = uniqueRoomId('two')
     await steps.prepare('change-owner', roomId)
-    const mine = await steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
-    const theirs = await giveAsOther(world.url, roomId, roomId)
-    expect(theirs.status).toBeLessThan(300)
-    expect(theirs.body.operationId).not.toBe(mine.body.operationId)
+    const firstResponse = await steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
+    const otherKeyResponse = await changeOwnerWithOtherKey(world.url, roomId, roomId)
+    expect(otherKeyResponse.status).toBeLessThan(300)
+    expect(otherKeyResponse.body.operationId).not.toBe(firstResponse.body.operationId)
   })
 
   it('causes a 422 if it is reused with a different or missing On-Behalf-Of user, and the second request is not stored', async () => {
-    const roomId = room('person')
+    const roomId = uniqueRoomId('person')
     await steps.prepare('change-owner', roomId)
-    const give = (onBehalfOf?: string) => {
+    const changeOwner = (onBehalfOf?: string) => {
       const command = steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
       return onBehalfOf === undefined ? command : command.set('On-Behalf-Of', onBehalfOf)
     }
-    const first = await give('alice')
+    const first = await changeOwner('alice')
     expect(first.status).toBeLessThan(300)
-    for (const other of ['bob', 'Alice', undefined]) {
-      expect([other, (await give(other).expect(422)).body]).toMatchObject([other, { type: '/problems/idempotency-key-reused' }])
+    for (const otherUser of ['bob', 'Alice', undefined]) {
+      expect([otherUser, (await changeOwner(otherUser).expect(422)).body]).toMatchObject([
+        otherUser,
+        { type: '/problems/idempotency-key-reused' },
+      ])
     }
     // The encoding of the name does not matter.
-    expect((await give('%61lice')).body).toMatchObject({ operationId: first.body.operationId, requestedBy: { onBehalfOf: 'alice' } })
+    expect((await changeOwner('%61lice')).body).toMatchObject({ operationId: first.body.operationId, requestedBy: { onBehalfOf: 'alice' } })
   })
 
   it('is not consumed by a request with invalid headers', async () => {
-    const roomId = room('headers')
+    const roomId = uniqueRoomId('headers')
     const create = () => steps.create(roomId).set('Idempotency-Key', roomId)
     await create().set('On-Behalf-Of', 'x'.repeat(129)).expect(400)
     await create()
@@ -150,7 +153,7 @@ describe('an Idempotency-Key', () => {
   })
 
   it('is not consumed by a malformed request', async () => {
-    const roomId = room('bad')
+    const roomId = uniqueRoomId('bad')
     await steps
       .create(roomId, { category: [1, 2, 3, 4] })
       .set('Idempotency-Key', roomId)
@@ -162,23 +165,23 @@ describe('an Idempotency-Key', () => {
   // A SQLite file belongs to one process, so only EventStoreDB can have several instances.
   if (engineUnderTest === 'eventstoredb') {
     it('identifies the same operation on another instance', async () => {
-      const roomId = room('instance')
+      const roomId = uniqueRoomId('instance')
       await steps.prepare('change-owner', roomId)
-      const made = await giveAsOther(world.url, roomId, roomId)
-      expect(made.status).toBeLessThan(300)
-      const before = writes()
-      const second = await startService({
-        ...settingsFor(world.folder, line.url),
+      const firstResponse = await changeOwnerWithOtherKey(world.url, roomId, roomId)
+      expect(firstResponse.status).toBeLessThan(300)
+      const before = countVendorWrites()
+      const secondInstance = await startService({
+        ...settingsFor(world.folder, relay.url),
         DATA_DIR: join(world.folder, 'second'),
         ...world.store.env,
         LOG_LEVEL: 'fatal',
       })
       try {
-        const again = await giveAsOther(second.url, roomId, roomId)
-        expect(again.body.operationId).toBe(made.body.operationId)
-        expect(writes()).toBe(before)
+        const secondResponse = await changeOwnerWithOtherKey(secondInstance.url, roomId, roomId)
+        expect(secondResponse.body.operationId).toBe(firstResponse.body.operationId)
+        expect(countVendorWrites()).toBe(before)
       } finally {
-        await second.stop()
+        await secondInstance.stop()
       }
     })
   }

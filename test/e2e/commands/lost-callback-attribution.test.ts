@@ -25,7 +25,7 @@ describe("the ledger, when a command's callback was lost", () => {
     const { operationId } = (await steps.command(kind, roomId).expect(202)).body
     await steps.reconcile(roomId).expect(200)
     const entry = (await steps.history(roomId)).find(
-      (one: { type: string; source: string }) => one.type === type && one.source !== 'callback',
+      (item: { type: string; source: string }) => item.type === type && item.source !== 'callback',
     )
     expect(entry).toMatchObject({ operationId, requestedBy: { kind: 'apiKey', id: 'all' } })
     expect(await steps.operation(operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })

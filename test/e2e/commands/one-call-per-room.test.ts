@@ -18,14 +18,14 @@ describe('the per-room lock on vendor calls', () => {
     await vendor.close()
   })
 
-  const maxTogether = (roomId: string): number => Math.max(...vendor.callsOf(roomId).map(({ together }) => together))
-  const commandsOf = (roomId: string): string[] => vendor.callsOf(roomId).map(({ command }) => command)
+  const getMaxConcurrency = (roomId: string): number => Math.max(...vendor.callsOf(roomId).map(({ together }) => together))
+  const listVendorCommands = (roomId: string): string[] => vendor.callsOf(roomId).map(({ command }) => command)
 
   it('serializes the vendor calls of concurrent commands, manual reconciliation, and background reconciliation', async () => {
     await steps.prepare('update-room', 'busy')
     // No callback arrives, so each command is resolved by a reconciliation check while the next commands are sent.
     await steps.faults({ drop: 1 })
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       steps.update('busy', { roomName: 'Second' }),
       steps.giveTo('busy', 'ben'),
       steps.reconcile('busy'),
@@ -34,35 +34,35 @@ describe('the per-room lock on vendor calls', () => {
       steps.create('busy'),
       steps.giveTo('busy', 'carla'),
     ])
-    expect(answers.map(({ status }) => status)).toEqual([202, 202, 200, 202, 200, 409, 202])
+    expect(responses.map(({ status }) => status)).toEqual([202, 202, 200, 202, 200, 409, 202])
     expect((await steps.destroy('busy')).status).toBe(202)
     await eventually(
       () => steps.room('busy'),
       ({ pendingOperations }) => pendingOperations.length === 0,
     )
-    expect(new Set(commandsOf('busy'))).toEqual(
+    expect(new Set(listVendorCommands('busy'))).toEqual(
       new Set(['create_room', 'update_room_info', 'change_room_owner', 'destroy_room', 'get_room_info']),
     )
-    expect(maxTogether('busy')).toBe(1)
+    expect(getMaxConcurrency('busy')).toBe(1)
   })
 
   it('delays reconciliation of a destroyed room while a command is in flight', async () => {
     await steps.faults()
     await steps.prepare('destroy-room', 'gone')
     expect((await steps.destroy('gone').set('Prefer', 'wait=10')).status).toBe(200)
-    const late = (roomName: string) =>
+    const sendLateRename = (roomName: string) =>
       world.callback({
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
         RoomInfo: { RoomId: 'gone', RoomName: roomName },
         EventTime: Date.now(),
       })
-    const before = commandsOf('gone').length
-    const [refused] = await Promise.all([steps.giveTo('gone', 'ben'), late('Late'), late('Later')])
-    expect(refused?.status).toBe(404)
+    const before = listVendorCommands('gone').length
+    const [response] = await Promise.all([steps.giveTo('gone', 'ben'), sendLateRename('Late'), sendLateRename('Later')])
+    expect(response?.status).toBe(404)
     await eventually(
-      async () => commandsOf('gone').slice(before),
+      async () => listVendorCommands('gone').slice(before),
       (commands) => commands.includes('get_room_info'),
     )
-    expect(maxTogether('gone')).toBe(1)
+    expect(getMaxConcurrency('gone')).toBe(1)
   })
 })

@@ -2,17 +2,17 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { commandKinds, stepsIn, vendorApi, type CommandKind } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const writes = Object.values(vendorApi)
+const writeApis = Object.values(vendorApi)
 
 /** The expected room after each command has succeeded. */
-const fulfilled: Record<CommandKind, object> = {
+const roomAfterSuccess: Record<CommandKind, object> = {
   'create-room': { status: 'active', owner: 'anna', info: { roomName: 'First' } },
   'update-room': { status: 'active', owner: 'anna', info: { roomName: 'Second' } },
   'change-owner': { status: 'active', owner: 'ben' },
   'destroy-room': { status: 'destroyed', destroyCause: null, statistics: { totalViewers: 0 } },
 }
-/** The fact that reconciliation records for each command. An unknown room begins with the observation itself. */
-const recorded: Record<CommandKind, readonly string[]> = {
+/** The expected history after reconciliation confirms each command. An unknown room's history begins with the observation. */
+const expectedHistory: Record<CommandKind, readonly string[]> = {
   'create-room': ['RoomObserved'],
   'update-room': ['RoomCreated', 'RoomUpdated', 'RoomObserved'],
   'change-owner': ['RoomCreated', 'OwnerChanged', 'RoomObserved'],
@@ -20,8 +20,8 @@ const recorded: Record<CommandKind, readonly string[]> = {
 }
 
 /** The expected room after each command has failed. */
-const unknown = { type: '/problems/not-found' }
-const untouched = { status: 'active', owner: 'anna', info: { roomName: 'First' }, pendingOperations: [] }
+const notFoundProblem = { type: '/problems/not-found' }
+const unchangedRoom = { status: 'active', owner: 'anna', info: { roomName: 'First' }, pendingOperations: [] }
 
 describe('the service, when determining the outcome of an operation', () => {
   let world: World
@@ -37,17 +37,17 @@ describe('the service, when determining the outcome of an operation', () => {
     const roomId = `silent-${kind}`
     await steps.prepare(kind, roomId)
     await steps.faults({ drop: 1 })
-    const answer = await steps.command(kind, roomId)
-    expect(answer.status).toBe(202)
-    expect(answer.headers['location']).toBe(`/v1/operations/${answer.body.operationId}`)
-    expect(answer.body).toMatchObject({ kind, roomId, status: 'accepted', vendor: { errorCode: 0 }, confirmation: null })
+    const response = await steps.command(kind, roomId)
+    expect(response.status).toBe(202)
+    expect(response.headers['location']).toBe(`/v1/operations/${response.body.operationId}`)
+    expect(response.body).toMatchObject({ kind, roomId, status: 'accepted', vendor: { errorCode: 0 }, confirmation: null })
 
-    const operation = await steps.ended(answer.body.operationId)
+    const operation = await steps.ended(response.body.operationId)
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation', attribution: 'unique' } })
     expect(operation.confirmation.unverified).toBeUndefined()
-    expect(await steps.room(roomId)).toMatchObject({ ...fulfilled[kind], pendingOperations: [] })
+    expect(await steps.room(roomId)).toMatchObject({ ...roomAfterSuccess[kind], pendingOperations: [] })
     const history = await steps.history(roomId)
-    expect(history.map(({ type }: { type: string }) => type)).toEqual(recorded[kind])
+    expect(history.map(({ type }: { type: string }) => type)).toEqual(expectedHistory[kind])
     expect(history.at(-1)).toMatchObject({ type: 'RoomObserved' })
     const observed = history.filter(({ source }: { source: string }) => source === 'reconciliation')
     for (const entry of observed) {
@@ -60,17 +60,17 @@ describe('the service, when determining the outcome of an operation', () => {
     const roomId = `lost-${kind}`
     await steps.prepare(kind, roomId)
     const before = steps.told(roomId).length
-    await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: writes })
+    await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: writeApis })
     const send = () => steps.command(kind, roomId).set('Idempotency-Key', `key-${roomId}`)
-    const answer = await send()
-    expect(answer.status).toBe(202)
-    expect(answer.body).toMatchObject({ kind, status: 'unresolved', cause: 'timeout', confirmation: null })
-    const again = await send()
-    expect(again.body.operationId).toBe(answer.body.operationId)
+    const response = await send()
+    expect(response.status).toBe(202)
+    expect(response.body).toMatchObject({ kind, status: 'unresolved', cause: 'timeout', confirmation: null })
+    const retryResponse = await send()
+    expect(retryResponse.body.operationId).toBe(response.body.operationId)
 
-    expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-    const { status, ...rest } = fulfilled[kind] as { status: string; statistics?: object }
-    // The totals of a destroy were in the lost response.
+    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    const { status, ...rest } = roomAfterSuccess[kind] as { status: string; statistics?: object }
+    // A destroyed room has no statistics here, because they were in the lost response.
     expect(await steps.room(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
     expect(steps.told(roomId)).toHaveLength(before + 1)
     expect((await send()).status).toBe(200)
@@ -78,10 +78,10 @@ describe('the service, when determining the outcome of an operation', () => {
 
   it("uses the callback to confirm an operation even if the vendor's response is lost", async () => {
     await steps.prepare('change-owner', 'lost-told')
-    await steps.faults({ acceptThenTimeout: 1, commands: writes })
-    const answer = await steps.giveTo('lost-told', 'ben').set('Prefer', 'wait=10')
-    expect(answer.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback' } })
-    expect(answer.status).toBe(200)
+    await steps.faults({ acceptThenTimeout: 1, commands: writeApis })
+    const response = await steps.giveTo('lost-told', 'ben').set('Prefer', 'wait=10')
+    expect(response.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback' } })
+    expect(response.status).toBe(200)
   })
 
   it('returns 202 (unresolved) for an ambiguous vendor response, and rejects the operation later if nothing changed', async () => {
@@ -97,25 +97,25 @@ describe('the service, when determining the outcome of an operation', () => {
       await steps.prepare(kind, roomId)
     }
     const before = cases.map(({ roomId }) => steps.told(roomId).length)
-    const operations: string[] = []
+    const operationIds: string[] = []
     for (const { kind, roomId, cause, fault } of cases) {
-      await steps.faults({ ...fault, commands: writes })
-      const answer = await steps.command(kind, roomId)
-      expect(answer.status).toBe(202)
-      expect(answer.body).toMatchObject({ status: 'unresolved', cause })
-      operations.push(answer.body.operationId as string)
+      await steps.faults({ ...fault, commands: writeApis })
+      const response = await steps.command(kind, roomId)
+      expect(response.status).toBe(202)
+      expect(response.body).toMatchObject({ status: 'unresolved', cause })
+      operationIds.push(response.body.operationId as string)
     }
     await steps.faults()
-    for (const operationId of operations) {
+    for (const operationId of operationIds) {
       expect(await steps.ended(operationId)).toMatchObject({ status: 'rejected', cause: 'not-as-requested', confirmation: null })
     }
     for (const { kind, roomId } of cases) {
-      expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
+      expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
     }
     expect(cases.map(({ roomId }) => steps.told(roomId).length)).toEqual(before)
     // The caller can send the command again, and this time it succeeds.
-    const again = await steps.giveTo('vain-change-owner-timeout', 'ben').set('Prefer', 'wait=10')
-    expect(again.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback', attribution: 'unique' } })
+    const retryResponse = await steps.giveTo('vain-change-owner-timeout', 'ben').set('Prefer', 'wait=10')
+    expect(retryResponse.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback', attribution: 'unique' } })
   })
 
   it.each([
@@ -138,28 +138,36 @@ describe('the service, when determining the outcome of an operation', () => {
   ] as const)('maps the vendor code %i for the command %s to the response %i %s', async (code, kind, status, type) => {
     const roomId = `refused-${code}`
     await steps.prepare(kind, roomId)
-    await steps.faults({ failWith: code, commands: writes })
-    const answer = await steps.command(kind, roomId)
-    expect(answer.status).toBe(status)
-    expect(answer.headers['content-type']).toContain('application/problem+json')
-    expect(answer.headers['retry-after'] !== undefined).toBe(status === 429)
-    expect(answer.body).toMatchObject({ type: `/problems/${type}`, status, vendor: { errorCode: code, requestId: expect.any(String) } })
-    const operation = await steps.operation(answer.body.operationId)
+    await steps.faults({ failWith: code, commands: writeApis })
+    const response = await steps.command(kind, roomId)
+    expect(response.status).toBe(status)
+    expect(response.headers['content-type']).toContain('application/problem+json')
+    expect(response.headers['retry-after'] !== undefined).toBe(status === 429)
+    expect(response.body).toMatchObject({ type: `/problems/${type}`, status, vendor: { errorCode: code, requestId: expect.any(String) } })
+    const operation = await steps.operation(response.body.operationId)
     expect(operation).toMatchObject({ status: 'rejected', kind, roomId, vendor: { errorCode: code } })
-    expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
+    expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
   })
 
   it('confirms a create command for an existing room only if that room matches the request', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'already-mine', { roomName: 'First' })
-    const same = await steps.create('already-mine').set('Prefer', 'wait=10')
-    expect(same.status).toBe(200)
-    expect(same.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 100010 }, confirmation: { source: 'reconciliation' } })
+    const matchingResponse = await steps.create('already-mine').set('Prefer', 'wait=10')
+    expect(matchingResponse.status).toBe(200)
+    expect(matchingResponse.body).toMatchObject({
+      status: 'confirmed',
+      vendor: { errorCode: 100010 },
+      confirmation: { source: 'reconciliation' },
+    })
     expect(await steps.room('already-mine')).toMatchObject({ owner: 'anna', origin: 'observed' })
 
-    const other = await steps.create('already-mine', { roomName: 'Quite another' })
-    expect(other.status).toBe(409)
-    expect(other.body).toMatchObject({ type: '/problems/room-id-taken', vendor: { errorCode: 100010 }, operationId: expect.any(String) })
+    const conflictingResponse = await steps.create('already-mine', { roomName: 'Quite another' })
+    expect(conflictingResponse.status).toBe(409)
+    expect(conflictingResponse.body).toMatchObject({
+      type: '/problems/room-id-taken',
+      vendor: { errorCode: 100010 },
+      operationId: expect.any(String),
+    })
     expect((await steps.room('already-mine')).info.roomName).toBe('First')
   })
 
@@ -167,10 +175,10 @@ describe('the service, when determining the outcome of an operation', () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'mine-unseen', { roomName: 'First' })
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
-    const answer = await steps.create('mine-unseen')
-    expect(answer.status).toBe(202)
-    expect(answer.body).toMatchObject({ status: 'unresolved', cause: 'vendor-100010' })
+    const response = await steps.create('mine-unseen')
+    expect(response.status).toBe(202)
+    expect(response.body).toMatchObject({ status: 'unresolved', cause: 'vendor-100010' })
     await steps.faults()
-    expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
   })
 })

@@ -7,10 +7,10 @@ it("the service responds to a waiting client with the operation's current status
   onTestFinished(() => world.close())
   const steps = stepsIn(world)
   await steps.faults({ drop: 1 })
-  const answered = Promise.resolve(steps.create('waiting').set('Prefer', 'wait=30'))
+  const pendingResponse = Promise.resolve(steps.create('waiting').set('Prefer', 'wait=30'))
   await eventually(async () => (await world.store.events('room-waiting')).some(({ type }) => type === 'RequestAccepted'))
 
   await world.restart()
 
-  expect(await answered).toMatchObject({ status: 202, body: { status: 'accepted' } })
+  expect(await pendingResponse).toMatchObject({ status: 202, body: { status: 'accepted' } })
 })

@@ -11,40 +11,40 @@ const page = 'docs/reference/anomalies.md'
 needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
   describe('the anomalies reference', () => {
     let world: World
-    let folder: string
+    let directory: string
     beforeAll(async () => {
       world = await createWorld()
-      folder = await mkdtemp(join(tmpdir(), 'room-ledger-anomalies-'))
-      await writeFile(join(folder, 'anomalies.sh'), await codeOf(page, 'anomalies.ndjson'))
-      const told = (name: string, ms: number) => ({
+      directory = await mkdtemp(join(tmpdir(), 'room-ledger-anomalies-'))
+      await writeFile(join(directory, 'anomalies.sh'), await codeOf(page, 'anomalies.ndjson'))
+      const buildRenameCallback = (name: string, ms: number) => ({
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
         RoomInfo: { RoomId: 'how-to-odd', RoomName: name },
         Operator_Account: name,
         EventTime: Date.now() - 300_000 + ms,
       })
       for (const [i, name] of ['anna', 'ben', 'carla'].entries()) {
-        await world.callback(told(name, i)).expect(200)
+        await world.callback(buildRenameCallback(name, i)).expect(200)
       }
     })
     afterAll(async () => {
       await world.close()
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     })
     const run = async (args: readonly string[]): Promise<string> => {
-      const program = startForeign('sh', args, { cwd: folder, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
+      const program = startForeign('sh', args, { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
       expect([await program.ended, program.output()]).toEqual([[0, null], expect.any(String)])
       return program.output()
     }
-    const found = async () =>
-      (await readFile(join(folder, 'anomalies.ndjson'), 'utf8'))
+    const readSavedAnomalies = async () =>
+      (await readFile(join(directory, 'anomalies.ndjson'), 'utf8'))
         .split('\n')
         .filter((line) => line.includes('"how-to-odd"'))
         .map((line) => JSON.parse(line))
 
     it('has a script that saves and counts all anomalies', async () => {
-      const said = await run(['anomalies.sh'])
-      expect(said).toMatch(/\d+ late-callback\n/)
-      expect((await found()).map(({ kind }) => kind).toSorted()).toEqual([
+      const output = await run(['anomalies.sh'])
+      expect(output).toMatch(/\d+ late-callback\n/)
+      expect((await readSavedAnomalies()).map(({ kind }) => kind).toSorted()).toEqual([
         'late-callback',
         'late-callback',
         'late-callback',
@@ -53,22 +53,22 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       ])
     })
 
-    it('provides an example script that combines two filters correctly', async () => {
+    it('has a script that applies several filters together', async () => {
       await run(['anomalies.sh', 'kind=late-callback,operator-new-to-room', 'lateMs=3600000'])
-      expect((await found()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
+      expect((await readSavedAnomalies()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
     })
 
     it('has a command that shows the event of an anomaly', async () => {
       await run(['anomalies.sh', 'kind=operator-new-to-room'])
-      const [{ eventIds }] = await found()
-      const lines = (await codeOf(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
-      expect(JSON.parse(await run(['-c', lines]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
+      const [{ eventIds }] = await readSavedAnomalies()
+      const script = (await codeOf(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
+      expect(JSON.parse(await run(['-c', script]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
     })
 
     it("has a command that reads the access log, where the command's previous request is listed first", async () => {
-      const lines = await codeOf('docs/reference/audit-http.md', 'access-log')
-      await run(['-c', lines])
-      const [first] = (await run(['-c', lines])).split('\n')
+      const script = await codeOf('docs/reference/audit-http.md', 'access-log')
+      await run(['-c', script])
+      const [first] = (await run(['-c', script])).split('\n')
       expect(first).toMatch(/^\S+Z\tall\t-\tGET \/v1\/audit\/access-log\t\{"limit":"500"\}$/)
     })
   })

@@ -52,7 +52,7 @@ needing(['curl'], 'the production and backup guides', () => {
     await writeFile(join(directory, file), text)
     return text
   }
-  /** An export signs a checkpoint of the whole log. */
+  /** Requests an export first, because that makes the service sign a checkpoint of the whole log. */
   const saveCheckpoint = async (file: string): Promise<void> => {
     await save('/v1/audit/export', 'discarded.ndjson')
     await save('/v1/audit/checkpoints/latest', file)
@@ -168,11 +168,11 @@ needing(['curl'], 'the production and backup guides', () => {
   it('the documented EventStoreDB backup copies the events into a file and verifies them', async () => {
     await stop('SIGTERM')
     const server = await startDouble()
-    const backUp = (await codeOf(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
+    const backupCommand = (await codeOf(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
-    expect(await run(backUp)).toContain('Verified')
-    expect(await run(backUp)).toMatch(/^0 events copied/m)
+    expect(await run(backupCommand)).toContain('Verified')
+    expect(await run(backupCommand)).toMatch(/^0 events copied/m)
     await server.close()
   })
 })

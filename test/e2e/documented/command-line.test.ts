@@ -18,24 +18,24 @@ const commands = [
   'migrate',
   'rotate-key',
 ]
-const below = {
+const subcommands = {
   keys: ['add', 'list', 'remove'],
   projections: ['list', 'status', 'rebuild'],
   webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'],
 }
-const all = [...commands, ...Object.entries(below).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
+const allCommands = [...commands, ...Object.entries(subcommands).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 
 describe('the CLI documentation', () => {
   /** Maps each command to its `--help` output. */
   let help: Readonly<Record<string, string>>
   beforeAll(async () => {
-    const said: Record<string, string> = {}
-    for (const command of all) {
+    const outputs: Record<string, string> = {}
+    for (const command of allCommands) {
       const program = runProgram([...command.split(' '), '--help'], {})
       await program.ended
-      said[command] = program.stdout()
+      outputs[command] = program.stdout()
     }
-    help = said
+    help = outputs
   })
 
   it('uses only CLI commands and options that exist', async () => {

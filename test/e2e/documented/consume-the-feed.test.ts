@@ -10,8 +10,8 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const page = 'docs/how-to/consume-the-feed.md'
 
 /** Reads the complete lines of an event file. The last line may still be partly written. */
-const idsOfLines = (folder: string): readonly string[] => {
-  const file = join(folder, 'events.ndjson')
+const readEventIds = (directory: string): readonly string[] => {
+  const file = join(directory, 'events.ndjson')
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []
   return lines.map((line) => (JSON.parse(line) as { id: string }).id)
 }
@@ -22,14 +22,14 @@ describe('the guide to consuming the feed', () => {
     world = await createWorld({ PORT: String(await freePort()) })
   })
   afterAll(() => world.close())
-  const env = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
+  const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
 
   it('has a Node program that handles all events in order across kills and restarts, and honors erasures', () =>
     verifyDocumentedConsumer(world, 'followed-by-node', {
       page,
       file: 'follow-feed.mjs',
       command: process.execPath,
-      env: env(),
+      env: getEnv(),
       handled: createEventIdReader('feed.db'),
       keepsCopies: true,
     }))
@@ -40,7 +40,7 @@ describe('the guide to consuming the feed', () => {
         page,
         file: 'follow_feed.py',
         command: 'python3',
-        env: env(),
+        env: getEnv(),
         handled: createEventIdReader('feed.db'),
         keepsCopies: true,
       }))
@@ -52,22 +52,22 @@ describe('the guide to consuming the feed', () => {
         page,
         file: 'page-feed.sh',
         command: 'sh',
-        env: env(),
-        handled: idsOfLines,
+        env: getEnv(),
+        handled: readEventIds,
         keepsCopies: true,
       }))
   })
 
   needing(['curl'], 'the curl line of the page on the feed', () => {
     it('has a curl command that prints events as soon as they are recorded', async () => {
-      const curl = startForeign('sh', ['-c', await codeOf(page, 'curl -N')], { env: env() })
+      const curl = startForeign('sh', ['-c', await codeOf(page, 'curl -N')], { env: getEnv() })
       try {
-        for (const at of [1, 2]) {
-          const roomId = `looked-at-${at}`
+        for (const n of [1, 2]) {
+          const roomId = `looked-at-${n}`
           const body = {
             CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
             RoomInfo: { RoomId: roomId },
-            EventTime: 1_774_546_156_000 + at,
+            EventTime: 1_774_546_156_000 + n,
           }
           await world.callback(body).expect(200)
           await eventually(() => curl.output().includes(`"subject":"${roomId}"`))

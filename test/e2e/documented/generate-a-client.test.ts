@@ -12,34 +12,34 @@ const page = 'docs/how-to/generate-a-client.md'
 
 describe('the guide to generating a client', () => {
   let world: World
-  let folder: string
+  let directory: string
   beforeAll(async () => {
     world = await createWorld()
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-client-'))
-    await symlink(resolve('node_modules'), join(folder, 'node_modules'))
-    await writeFile(join(folder, 'package.json'), '{"type":"commonjs"}')
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-client-'))
+    await symlink(resolve('node_modules'), join(directory, 'node_modules'))
+    await writeFile(join(directory, 'package.json'), '{"type":"commonjs"}')
   })
   afterAll(async () => {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
     await world.close()
   })
-  const run = async (line: string): Promise<string> => {
+  const run = async (command: string): Promise<string> => {
     const env = { ...process.env, LEDGER_URL: world.url, API_KEY: world.secret }
     const path = `${resolve('node_modules/.bin')}:${process.env['PATH']}`
-    const { stdout } = await promisify(execFile)('sh', ['-c', line], { cwd: folder, env: { ...env, PATH: path } }).catch((error) => {
-      throw new Error(`${line}: ${error.stdout}${error.stderr}`)
+    const { stdout } = await promisify(execFile)('sh', ['-c', command], { cwd: directory, env: { ...env, PATH: path } }).catch((error) => {
+      throw new Error(`${command}: ${error.stdout}${error.stderr}`)
     })
     return stdout
   }
 
   it('has a client that compiles against the generated types and works as described', async () => {
     await stepsIn(world).create('cooking-class').set('Prefer', 'wait=10').expect(200)
-    const [useModules] = /^npm pkg set .*$/m.exec(await codeOf(page, 'npm pkg set'))!
-    const [generate] = /^npx openapi-typescript .*$/m.exec(await codeOf(page, 'npx openapi-typescript'))!
-    await writeFile(join(folder, 'change-owner.ts'), await codeOf(page, 'createClient'))
+    const [enableModulesCommand] = /^npm pkg set .*$/m.exec(await codeOf(page, 'npm pkg set'))!
+    const [generateCommand] = /^npx openapi-typescript .*$/m.exec(await codeOf(page, 'npx openapi-typescript'))!
+    await writeFile(join(directory, 'change-owner.ts'), await codeOf(page, 'createClient'))
 
-    await run(useModules)
-    await run(generate.replace('npx ', ''))
+    await run(enableModulesCommand)
+    await run(generateCommand.replace('npx ', ''))
     await run(
       'tsc --noEmit --strict --skipLibCheck --module nodenext --target es2024 --types node --allowImportingTsExtensions change-owner.ts',
     )

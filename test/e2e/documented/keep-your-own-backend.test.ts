@@ -11,16 +11,16 @@ needing(['curl'], 'the lines of the page on backends', () => {
     const backend = await startReceiver(() => 403)
     const [, setting] = (await codeOf(page, 'LIVE_CALLBACK_FORWARD_URL')).match(/^(\w+)=/)!
     const world = await createWorld({ [setting!]: backend.url })
-    const run = async (line: string, env: Record<string, string> = {}) => {
-      const program = startForeign('sh', ['-c', line], { env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
+    const run = async (command: string, env: Record<string, string> = {}) => {
+      const program = startForeign('sh', ['-c', command], { env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
       await program.ended
       return JSON.parse(program.output()).items[0]
     }
-    const show = (await codeOf(page, '/v1/forwards"')).trim()
+    const showCommand = (await codeOf(page, '/v1/forwards"')).trim()
     await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'refused', EventTime: Date.now() }).expect(200)
     const { name, waiting } = await eventually(
-      () => run(show),
-      (one) => one.waiting.length > 0,
+      () => run(showCommand),
+      (forward) => forward.waiting.length > 0,
     )
     expect(waiting).toMatchObject([{ next: '0@room-refused', answer: '403' }])
     expect(await run(await codeOf(page, '/skip'), { NAME: name, NEXT: waiting[0].next })).toMatchObject({ next: null, waiting: [] })

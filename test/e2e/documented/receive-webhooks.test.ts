@@ -15,7 +15,7 @@ describe('the guide to receiving webhooks', () => {
   beforeAll(async () => void (world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
   afterAll(() => world.close())
 
-  const write = async (roomId: string, from: number, to: number): Promise<void> => {
+  const recordUpdates = async (roomId: string, from: number, to: number): Promise<void> => {
     for (let n = from; n < to; n += 1) {
       const body = {
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
@@ -27,66 +27,66 @@ describe('the guide to receiving webhooks', () => {
   }
 
   /** Runs a receiver exactly as the page prints it, kills it, and then sends all events again. */
-  const tryReceiver = async (file: string, command: string): Promise<void> => {
-    const folder = await mkdtemp(join(tmpdir(), 'room-ledger-receiver-'))
-    await writeFile(join(folder, file), await codeOf(page, `${file}:`))
+  const verifyReceiver = async (file: string, command: string): Promise<void> => {
+    const directory = await mkdtemp(join(tmpdir(), 'room-ledger-receiver-'))
+    await writeFile(join(directory, file), await codeOf(page, `${file}:`))
     const port = await freePort()
     const url = `http://127.0.0.1:${port}/events`
     const roomId = `sent-to-${file}`
     const name = file
-    const webhook = (method: 'put' | 'post', more = '') => world.api(method, `/v1/webhooks/${name}${more}`)
-    const { secret } = (await webhook('put').send({ url, from: 'now', roomId }).expect(201)).body
-    const started: ForeignProgram[] = []
+    const callWebhookApi = (method: 'put' | 'post', subpath = '') => world.api(method, `/v1/webhooks/${name}${subpath}`)
+    const { secret } = (await callWebhookApi('put').send({ url, from: 'now', roomId }).expect(201)).body
+    const receivers: ForeignProgram[] = []
     const start = async (): Promise<void> => {
-      started.push(startForeign(command, [file], { cwd: folder, env: { WEBHOOK_SECRET: secret, PORT: String(port) } }))
-      await eventually(async () => (await webhook('post', '/test').expect(200)).body.ok)
+      receivers.push(startForeign(command, [file], { cwd: directory, env: { WEBHOOK_SECRET: secret, PORT: String(port) } }))
+      await eventually(async () => (await callWebhookApi('post', '/test').expect(200)).body.ok)
     }
-    const ledger = async () => (await world.store.events(`room-${roomId}`)).map(({ id }) => id)
-    const received = () => createEventIdReader('events.db')(folder).filter((id) => known.includes(id))
-    let known: readonly string[] = []
-    const hasAll = async (): Promise<void> => {
-      known = await ledger()
-      await eventually(received, (ids) => ids.length === known.length)
-      expect(received()).toEqual(known)
+    const readStoredIds = async () => (await world.store.events(`room-${roomId}`)).map(({ id }) => id)
+    const readReceivedIds = () => createEventIdReader('events.db')(directory).filter((id) => storedIds.includes(id))
+    let storedIds: readonly string[] = []
+    const expectAllReceived = async (): Promise<void> => {
+      storedIds = await readStoredIds()
+      await eventually(readReceivedIds, (ids) => ids.length === storedIds.length)
+      expect(readReceivedIds()).toEqual(storedIds)
     }
     try {
       await start()
-      await write(roomId, 0, 20)
-      await hasAll()
-      await started[0]!.kill()
-      await write(roomId, 20, 40)
+      await recordUpdates(roomId, 0, 20)
+      await expectAllReceived()
+      await receivers[0]!.kill()
+      await recordUpdates(roomId, 20, 40)
       await start()
-      await webhook('post', '/resume').expect(200)
-      await hasAll()
-      await webhook('post', '/seek').send({ to: 'start' }).expect(200)
+      await callWebhookApi('post', '/resume').expect(200)
+      await expectAllReceived()
+      await callWebhookApi('post', '/seek').send({ to: 'start' }).expect(200)
       await eventually(
         async () => (await world.api('get', `/v1/webhooks/${name}`)).body,
         ({ lag, position }) => lag === 0 && position !== 'start',
       )
-      await hasAll()
+      await expectAllReceived()
 
       const headers = { 'webhook-id': 'forged', 'webhook-timestamp': String(Math.floor(Date.now() / 1000)), 'webhook-signature': 'v1,AAAA' }
       expect((await fetch(url, { method: 'POST', headers, body: '{"id":"forged"}' })).status).toBe(401)
       expect((await fetch(url, { method: 'POST', body: 'no JSON' })).status).toBe(401)
-      expect(createEventIdReader('events.db')(folder)).not.toContain('forged')
+      expect(createEventIdReader('events.db')(directory)).not.toContain('forged')
 
       await world.api('put', `/v1/webhooks/${name}-all`).send({ url, from: 'now', secret }).expect(201)
-      await verifyConsumerErasure(world, `owner-${name}`, () => createEventIdReader('events.db')(folder))
+      await verifyConsumerErasure(world, `owner-${name}`, () => createEventIdReader('events.db')(directory))
     } catch (error) {
-      throw new Error(`${(error as Error).message}\nThe receiver said:\n${started.map((one) => one.output()).join('\n--\n')}`, {
+      throw new Error(`${(error as Error).message}\nThe receiver said:\n${receivers.map((receiver) => receiver.output()).join('\n--\n')}`, {
         cause: error,
       })
     } finally {
-      await Promise.all(started.map((one) => one.kill()))
-      await rm(folder, { recursive: true, force: true })
+      await Promise.all(receivers.map((receiver) => receiver.kill()))
+      await rm(directory, { recursive: true, force: true })
     }
   }
 
   it('has a Node receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
-    tryReceiver('receive.mjs', process.execPath))
+    verifyReceiver('receive.mjs', process.execPath))
 
   needing(['python3'], 'the Python program of the page on webhooks', () => {
     it('has a Python receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
-      tryReceiver('receive.py', 'python3'))
+      verifyReceiver('receive.py', 'python3'))
   })
 })

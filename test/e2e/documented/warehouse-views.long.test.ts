@@ -42,28 +42,28 @@ const iso = (ms: number): string => new Date(ms).toISOString()
 const page = 'docs/how-to/load-a-warehouse.md'
 /** One week after the events in the random ledgers. */
 const now = Date.UTC(2026, 3, 2)
-const asOfThen = (sql: string): string => sql.replaceAll('now()', `TIMESTAMPTZ '${iso(now)}'`)
-const views = asOfThen(readFileSync('docs/warehouse-views.sql', 'utf8'))
+const freezeNow = (sql: string): string => sql.replaceAll('now()', `TIMESTAMPTZ '${iso(now)}'`)
+const views = freezeNow(readFileSync('docs/warehouse-views.sql', 'utf8'))
 const seed = Date.now() % 2 ** 31
 const start = Date.UTC(2026, 2, 26, 17)
 
-const retimed = (event: RoomEvent, occurredAt: string, recordedAt: string): RoomEvent =>
+const withTimes = (event: RoomEvent, occurredAt: string, recordedAt: string): RoomEvent =>
   ({ ...event, metadata: { ...event.metadata, occurredAt, recordedAt } }) as RoomEvent
-const isTold = (event: RoomEvent): boolean => event.metadata.timeSource === 'eventTime'
+const hasVendorTime = (event: RoomEvent): boolean => event.metadata.timeSource === 'eventTime'
 /** Only the vendor's timestamps can be wrong by years. */
 const isPossible = ({ metadata: { timeSource, occurredAt } }: RoomEvent): boolean =>
   timeSource.endsWith('Time') || Math.abs(Date.parse(occurredAt) - start) < 86_400_000
-/** Ledgers whose owner changes fall within the same few milliseconds. */
-const tied = (event: RoomEvent, n: number): RoomEvent =>
-  event.type === 'OwnerChanged' && isTold(event) ? retimed(event, iso(start + 300 + (n % 3)), iso(start + 9000)) : event
-/** The same ledgers, spread over days instead of seconds. */
-const overDays = (event: RoomEvent): RoomEvent => {
-  const later = (time: string) => iso(start + (Date.parse(time) - start) * 40_000)
+/** Moves the owner changes that have a vendor timestamp into the same few milliseconds. */
+const tieOwnerChanges = (event: RoomEvent, n: number): RoomEvent =>
+  event.type === 'OwnerChanged' && hasVendorTime(event) ? withTimes(event, iso(start + 300 + (n % 3)), iso(start + 9000)) : event
+/** Spreads a ledger's events over days instead of seconds. */
+const spreadOverDays = (event: RoomEvent): RoomEvent => {
+  const stretch = (time: string) => iso(start + (Date.parse(time) - start) * 40_000)
   const { occurredAt, recordedAt } = event.metadata
-  return Math.abs(Date.parse(occurredAt) - start) > 10_000 ? event : retimed(event, later(occurredAt), later(recordedAt))
+  return Math.abs(Date.parse(occurredAt) - start) > 10_000 ? event : withTimes(event, stretch(occurredAt), stretch(recordedAt))
 }
 /** Simulated rooms, each with its true history and the events that reached the ledger. */
-const atVendor = fc.sample(vendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
+const simulatedRooms = fc.sample(vendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
   roomId: `vendor ${n}`,
   history,
   events: history.ledger.facts.map((event): RoomEvent => ({ ...event, id: `${n} ${event.id}` })),
@@ -75,9 +75,9 @@ const ledgers = [
     events: events
       .filter(isPossible)
       .map((event) => (isFact(event) ? withTotals(event) : event))
-      .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tied(event, index * 7 + n) : overDays(event))),
+      .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tieOwnerChanges(event, index * 7 + n) : spreadOverDays(event))),
   })),
-  ...atVendor,
+  ...simulatedRooms,
 ].map((ledger, n) => {
   // Seats change at and around the times of the room's own events, so that they fall on the edges of its lives.
   const eventTimes = [start, ...ledger.events.map(({ metadata }) => Date.parse(metadata.occurredAt))].filter(
@@ -86,8 +86,8 @@ const ledgers = [
   const times = fc
     .tuple(fc.constantFrom(...eventTimes), fc.constantFrom(0, 1, -1, 200, 500, 150_000, 3_600_000))
     .map(([time, offset]) => time + offset)
-  const [drawn] = fc.sample(arbitraryOnAirEvents(times), { seed: seed + n, numRuns: 1 })
-  return { ...ledger, onAir: drawn!.map((event) => ({ ...event, id: `${event.id}x${n}` })) }
+  const [onAirEvents] = fc.sample(arbitraryOnAirEvents(times), { seed: seed + n, numRuns: 1 })
+  return { ...ledger, onAir: onAirEvents!.map((event) => ({ ...event, id: `${event.id}x${n}` })) }
 })
 
 const asStoredEvent = (event: OnAirEvent) => ({
@@ -105,30 +105,33 @@ const pageSize = 5000
 const feed = createServer((request, response) => {
   const after = new URL(request.url!, 'http://feed').searchParams.get('after')
   const from = after === 'start' ? 0 : Number(after)
-  const given = from < events.length ? events.slice(Math.max(0, from - 1), from + pageSize) : []
-  response.end(JSON.stringify({ events: given, cursor: String(Math.min(events.length, from + pageSize)) }))
+  const pageEvents = from < events.length ? events.slice(Math.max(0, from - 1), from + pageSize) : []
+  response.end(JSON.stringify({ events: pageEvents, cursor: String(Math.min(events.length, from + pageSize)) }))
 })
 
 /** The earliest and latest possible time of a start or an end, in Unix milliseconds. */
-const bounds = (exact: string | null, within: TimeBounds | undefined): readonly (number | null)[] => {
+const toBounds = (exact: string | null, within: TimeBounds | undefined): readonly (number | null)[] => {
   if (!within) {
     return [exact, exact].map((time) => time && Date.parse(time)) as (number | null)[]
   }
   const by = Date.parse(within.by)
   return [within.after === null ? null : Math.min(by, Date.parse(within.after) + 1), by]
 }
-const spanOf = ({ since, sinceWithin, until, untilWithin }: TimeInterval) => [...bounds(since, sinceWithin), ...bounds(until, untilWithin)]
-const line = (...values: readonly unknown[]): string => values.map((value) => value ?? '').join('|')
-const inOrder = (lines: readonly string[]) => ({ seed, lines: lines.toSorted() })
+const toSpan = ({ since, sinceWithin, until, untilWithin }: TimeInterval) => [
+  ...toBounds(since, sinceWithin),
+  ...toBounds(until, untilWithin),
+]
+const formatRow = (...values: readonly unknown[]): string => values.map((value) => value ?? '').join('|')
+const sortRows = (lines: readonly string[]) => ({ seed, lines: lines.toSorted() })
 
-const factsOf = ({ events: all }: (typeof ledgers)[number]) => foldRoom(all).facts
-const trails = ledgers.map((ledger) => ({ ...ledger, items: readOwnerTrail(factsOf(ledger).map(toOwnerTrailEntry)).items }))
+const getFacts = ({ events: roomEvents }: (typeof ledgers)[number]) => foldRoom(roomEvents).facts
+const trails = ledgers.map((ledger) => ({ ...ledger, items: readOwnerTrail(getFacts(ledger).map(toOwnerTrailEntry)).items }))
 const lives = ledgers.flatMap((ledger) =>
-  groupByRoomLife(buildRoomTimeline(factsOf(ledger), summarizeFact)).map(({ life, placed, earliestStart: floor, end }) => {
+  groupByRoomLife(buildRoomTimeline(getFacts(ledger), summarizeFact)).map(({ life, placed, earliestStart, end }) => {
     const [first] = placed
-    const began =
-      first!.summary.type === 'RoomCreated' ? { since: first!.at } : { since: null, sinceWithin: { after: floor, by: first!.at } }
-    return { roomId: ledger.roomId, life, span: spanOf({ ...began, until: null, ...end }) }
+    const startBounds =
+      first!.summary.type === 'RoomCreated' ? { since: first!.at } : { since: null, sinceWithin: { after: earliestStart, by: first!.at } }
+    return { roomId: ledger.roomId, life, span: toSpan({ ...startBounds, until: null, ...end }) }
   }),
 )
 
@@ -138,137 +141,152 @@ const toMs = (seconds: number | string | null | undefined): number | null =>
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
 /** Returns the SQL expression for a time in Unix milliseconds. */
-const ms = (time: string): string => `CAST(round(extract(epoch FROM ${time}) * 1000) AS bigint)`
+const epochMs = (time: string): string => `CAST(round(extract(epoch FROM ${time}) * 1000) AS bigint)`
 /** Returns the SQL expression for a duration in milliseconds. */
 const durationMs = (seconds: string): string => `CAST(round(${seconds} * 1000) AS bigint)`
-const span = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'].map(ms).join()
+const spanColumns = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'].map(epochMs).join()
 
 /** @param query Runs SQL and returns one line per row, with `|` between the values. */
 const defineTests = (query: (sql: string) => readonly string[]): void => {
   it("the views return the same owners as the API's owner trail", () => {
     const expected = trails.flatMap(({ roomId, items }) =>
-      items.map((item) => line(roomId, item.life, item.to, ...spanOf(item), item.eventId)),
+      items.map((item) => formatRow(roomId, item.life, item.to, ...toSpan(item), item.eventId)),
     )
-    expect(inOrder(query(`SELECT room, life, account, ${span}, event FROM ownerships`))).toEqual(inOrder(expected))
+    expect(sortRows(query(`SELECT room, life, account, ${spanColumns}, event FROM ownerships`))).toEqual(sortRows(expected))
   })
 
   it('the views never report the wrong owner when up to three consecutive owner changes are lost', () => {
-    const rows = query(`SELECT room, account, ${ms('since_latest')}, ${ms('until_earliest')} FROM ownerships WHERE room LIKE 'vendor %'`)
-    const owned = Map.groupBy(
+    const rows = query(
+      `SELECT room, account, ${epochMs('since_latest')}, ${epochMs('until_earliest')} FROM ownerships WHERE room LIKE 'vendor %'`,
+    )
+    const rowsByRoom = Map.groupBy(
       rows.map((row) => row.split('|')),
       ([room]) => room,
     )
-    const claims = atVendor.flatMap(({ roomId, history }) =>
+    const claims = simulatedRooms.flatMap(({ roomId, history }) =>
       getTimesAroundOwnerChanges(history)
         .filter((moment) => hasEvidenceOfOwner(history, moment, true))
         .flatMap((moment) =>
-          (owned.get(roomId) ?? [])
+          (rowsByRoom.get(roomId) ?? [])
             .filter(([, , since, until]) => Number(since) <= start + moment && (until === '' || start + moment < Number(until)))
-            .map(([, account]) => ({ said: line(roomId, moment, account), true: line(roomId, moment, getTrueOwnerAt(history, moment)) })),
+            .map(([, account]) => ({
+              said: formatRow(roomId, moment, account),
+              true: formatRow(roomId, moment, getTrueOwnerAt(history, moment)),
+            })),
         ),
     )
     expect(claims.length).toBeGreaterThan(500)
-    expect(inOrder(claims.map(({ said }) => said))).toEqual(inOrder(claims.map((claim) => claim.true)))
+    expect(sortRows(claims.map(({ said: reported }) => reported))).toEqual(sortRows(claims.map((claim) => claim.true)))
   })
 
   it('the views return the same owner as the API at the time of every event', async () => {
     const sql = (await codeOf(page, 'AS certain'))
       .replace(/SELECT TIMESTAMPTZ '.*?' AS moment/, 'SELECT DISTINCT room AS asked_room, occurred AS moment FROM events')
       .replace(/room = '.*?'/, 'room = asked_room')
-      .replace('SELECT account, ', `SELECT room, ${ms('moment')}, event, account, `)
+      .replace('SELECT account, ', `SELECT room, ${epochMs('moment')}, event, account, `)
     const expected = trails.flatMap(({ roomId, items }) => {
       const times = new Set(events.flatMap(({ subject, time }) => (subject === roomId ? [time] : [])))
       return [...times].flatMap((time) =>
         items
           .map((item) => ({ item, owned: wasOwnerAt(item, time) }))
-          .flatMap(({ item, owned }) =>
-            owned === 'no' ? [] : [line(roomId, Date.parse(time), item.eventId, item.to, owned === 'yes' ? 'certain' : 'perhaps')],
+          .flatMap(({ item, owned: wasOwner }) =>
+            wasOwner === 'no'
+              ? []
+              : [formatRow(roomId, Date.parse(time), item.eventId, item.to, wasOwner === 'yes' ? 'certain' : 'perhaps')],
           ),
       )
     })
-    expect(inOrder(query(sql))).toEqual(inOrder(expected))
+    expect(sortRows(query(sql))).toEqual(sortRows(expected))
   })
 
   it('the views return the same broadcast start and end times as the API, and the same end reason for the latest broadcast', () => {
-    expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
-      inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
+    expect(sortRows(query(`SELECT room, life, ${spanColumns} FROM room_lives`))).toEqual(
+      sortRows(lives.map(({ roomId, life, span: lifeSpan }) => formatRow(roomId, life, ...lifeSpan))),
     )
-    const causes = ledgers.flatMap(({ roomId, events: all }) => {
-      const { life } = foldRoom(all)
-      return life ? [line(roomId, life.life, life.destroyCause)] : []
+    const causes = ledgers.flatMap(({ roomId, events: roomEvents }) => {
+      const { life } = foldRoom(roomEvents)
+      return life ? [formatRow(roomId, life.life, life.destroyCause)] : []
     })
     const newest = query(
       'SELECT room, life, cause FROM room_lives WHERE (room, life) IN (SELECT room, max(life) FROM room_lives GROUP BY room)',
     )
-    expect(inOrder(newest)).toEqual(inOrder(causes))
+    expect(sortRows(newest)).toEqual(sortRows(causes))
   })
 
   it("the views return ownership periods that add up to each account's total time as owner", () => {
     const rows = query(`SELECT account, rooms, round(seconds * 1000), round(seconds_at_most * 1000) FROM time_owned`)
     const items = trails.flatMap((trail) => trail.items.map((item) => ({ ...item, roomId: trail.roomId })))
-    const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, owned]) => {
-      const spans = owned
-        .map(spanOf)
+    const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, periods]) => {
+      const spans = periods
+        .map(toSpan)
         .map(([from, by, until, end]) => ({ from: from ?? by!, by: by!, until: until ?? now, end: end ?? now }))
-      const surely = spans.reduce((sum, { by, until }) => sum + Math.max(0, until - by), 0)
+      const atLeast = spans.reduce((sum, { by, until }) => sum + Math.max(0, until - by), 0)
       const atMost = spans.reduce((sum, { from, end }) => sum + end - from, 0)
-      return line(account, new Set(owned.map(({ roomId }) => roomId)).size, surely, atMost)
+      return formatRow(account, new Set(periods.map(({ roomId }) => roomId)).size, atLeast, atMost)
     })
-    expect(inOrder(rows.map((row) => line(...row.split('|').map((value) => value.replace(/\.0$/, '')))))).toEqual(inOrder(expected))
+    expect(sortRows(rows.map((row) => formatRow(...row.split('|').map((value) => value.replace(/\.0$/, '')))))).toEqual(sortRows(expected))
   })
 
   it('the views list a multi-day room on every day that it was active', () => {
     const rows = query(`SELECT day, rooms, rooms_at_most FROM rooms_by_day WHERE day BETWEEN '2026-03-20' AND '2026-04-01'`)
     const expected = Array.from({ length: 13 }, (_, index) => Date.UTC(2026, 2, 20 + index)).flatMap((from) => {
       const to = from + 86_400_000
-      const perhaps = lives.filter(({ span: [earliest, latest, , end] }) => (earliest ?? latest!) < to && (end ?? Infinity) > from)
-      const surely = perhaps.filter(({ span: [, since, until] }) => since! <= (until ?? now) && since! < to && (until ?? now) > from)
-      const [some, all] = [surely, perhaps].map((list) => new Set(list.map(({ roomId }) => roomId)).size)
-      return all === 0 ? [] : [line(iso(from).slice(0, 10), some, all)]
+      const possibleLives = lives.filter(({ span: [earliest, latest, , end] }) => (earliest ?? latest!) < to && (end ?? Infinity) > from)
+      const certainLives = possibleLives.filter(
+        ({ span: [, since, until] }) => since! <= (until ?? now) && since! < to && (until ?? now) > from,
+      )
+      const [certainCount, possibleCount] = [certainLives, possibleLives].map((list) => new Set(list.map(({ roomId }) => roomId)).size)
+      return possibleCount === 0 ? [] : [formatRow(iso(from).slice(0, 10), certainCount, possibleCount)]
     })
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it('the views return the same broadcasts as the API and the CSV export', () => {
     const durations = ['seconds', 'seconds_at_least'].map(durationMs).join()
-    const rows = query(`SELECT room, life, name, status, ${ms('started')}, ${ms('ended')}, ${durations}, cause, gift_coins FROM broadcasts`)
+    const rows = query(
+      `SELECT room, life, name, status, ${epochMs('started')}, ${epochMs('ended')}, ${durations}, cause, gift_coins FROM broadcasts`,
+    )
     const fromApi = broadcasts.map(({ roomId, life, roomName, status, startedAt, endedAt, seconds, secondsAtLeast, cause, statistics }) => {
       const times = [parseTime(startedAt), parseTime(endedAt), toMs(seconds), toMs(secondsAtLeast)]
-      return line(roomId, life, roomName, status, ...times, cause, statistics?.totalGiftCoins)
+      return formatRow(roomId, life, roomName, status, ...times, cause, statistics?.totalGiftCoins)
     })
     const fromCsv = csvRows.map(({ roomId, life, roomName, status, startedAt, endedAt, seconds, secondsAtLeast, cause, giftCoins }) => {
       const times = [parseTime(startedAt), parseTime(endedAt), toMs(seconds), toMs(secondsAtLeast)]
-      return line(roomId, life, roomName, status, ...times, cause, giftCoins)
+      return formatRow(roomId, life, roomName, status, ...times, cause, giftCoins)
     })
-    expect(inOrder(rows)).toEqual(inOrder(fromApi))
-    expect(inOrder(rows)).toEqual(inOrder(fromCsv))
+    expect(sortRows(rows)).toEqual(sortRows(fromApi))
+    expect(sortRows(rows)).toEqual(sortRows(fromCsv))
   })
 
   it('the views return the same ownership periods as the API', () => {
-    const rows = query(`SELECT room, life, account, ${ms('since')}, ${ms('until')}, ${durationMs('seconds')} FROM broadcast_owners`)
-    const expected = broadcasts.flatMap(({ roomId, life, owners }) =>
-      owners.map(({ account, since, until, seconds }) => line(roomId, life, account, parseTime(since), parseTime(until), toMs(seconds))),
+    const rows = query(
+      `SELECT room, life, account, ${epochMs('since')}, ${epochMs('until')}, ${durationMs('seconds')} FROM broadcast_owners`,
     )
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    const expected = broadcasts.flatMap(({ roomId, life, owners }) =>
+      owners.map(({ account, since, until, seconds }) =>
+        formatRow(roomId, life, account, parseTime(since), parseTime(until), toMs(seconds)),
+      ),
+    )
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it("the views attribute an ended broadcast's statistics to the same owner as the API does", () => {
     // The random facts are unrelated to the random requests, whose responses report viewers.
-    const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
+    const requestedRooms = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
     const rows = query(`SELECT room, life, owner,
       CASE WHEN room NOT IN (SELECT room FROM events WHERE type = 'room-ledger.RequestAccepted') THEN viewers END
       FROM broadcasts WHERE status = 'ended'`)
     const expected = broadcasts
       .filter(({ status }) => status === 'ended')
       .map((row) =>
-        line(
+        formatRow(
           row.roomId,
           row.life,
           findLongestServingOwner(getKnownOwnerPeriods(row)),
-          requested.has(row.roomId) ? null : row.statistics?.totalViewers,
+          requestedRooms.has(row.roomId) ? null : row.statistics?.totalViewers,
         ),
       )
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it('the views return the same broadcast time and gift coins per owner as the summary endpoint', () => {
@@ -276,28 +294,36 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
       `SELECT account, ${durationMs('sum(seconds_at_least)')} FROM broadcast_owners GROUP BY account HAVING sum(seconds_at_least) > 0`,
     )
     const coins = query('SELECT owner, sum(gift_coins) FROM broadcasts GROUP BY owner HAVING sum(gift_coins) > 0')
-    expect(inOrder(times)).toEqual(inOrder(totalsByOwner.flatMap(({ key, seconds }) => (seconds > 0 ? [line(key, toMs(seconds))] : []))))
-    expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
+    expect(sortRows(times)).toEqual(
+      sortRows(totalsByOwner.flatMap(({ key, seconds }) => (seconds > 0 ? [formatRow(key, toMs(seconds))] : []))),
+    )
+    expect(sortRows(coins)).toEqual(
+      sortRows(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [formatRow(key, giftCoins)] : []))),
+    )
   })
 
   it('the views return the same confirmed on-air periods as the API', () => {
-    const rows = query(`SELECT room, life, account, seat, ${ms('since')}, ${ms('until')}, ended_by FROM on_air WHERE since < until`)
+    const rows = query(
+      `SELECT room, life, account, seat, ${epochMs('since')}, ${epochMs('until')}, ended_by FROM on_air WHERE since < until`,
+    )
     const expected = onAirPeriods.flatMap(({ roomId, life, seat, endedBy, ...period }) => {
       const { account, from, to } = getKnownOnAirInterval({ seat, endedBy, ...period })
-      return from < (to ?? now) ? [line(roomId, life, account, seat, from, to ?? now, endedBy)] : []
+      return from < (to ?? now) ? [formatRow(roomId, life, account, seat, from, to ?? now, endedBy)] : []
     })
     expect(expected.length).toBeGreaterThan(1000)
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it("the views return the same figures for last month as the API's summary by owner", async () => {
     const lastMonth = /WITH month AS[^;]*/.exec(await codeOf(page, 'in the last calendar week'))![0]
     const rows = query(
-      asOfThen(`SELECT account, ${durationMs('hours * 3600')}, coins FROM (${lastMonth}) AS totals WHERE hours > 0 OR coins > 0`),
+      freezeNow(`SELECT account, ${durationMs('hours * 3600')}, coins FROM (${lastMonth}) AS totals WHERE hours > 0 OR coins > 0`),
     )
     const march = summarize('owner', [{ key: '', from: Date.UTC(2026, 2), to: Date.UTC(2026, 3) }])
-    const expected = march.flatMap(({ key, seconds, giftCoins }) => (seconds + giftCoins > 0 ? [line(key, toMs(seconds), giftCoins)] : []))
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    const expected = march.flatMap(({ key, seconds, giftCoins }) =>
+      seconds + giftCoins > 0 ? [formatRow(key, toMs(seconds), giftCoins)] : [],
+    )
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it("the views return the same pay statement as the API's summary by owner and day", async () => {
@@ -311,42 +337,42 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     const expected = summarize('owner-day', days, 1800)
       .filter(({ seconds, onAirSeconds, giftCoins }) => seconds + onAirSeconds + giftCoins > 0)
       .map(({ day, account, seconds, distinctSeconds, onAirSeconds, giftCoins }) =>
-        line(day, account, ...[seconds, distinctSeconds, onAirSeconds].map(toMs), giftCoins),
+        formatRow(day, account, ...[seconds, distinctSeconds, onAirSeconds].map(toMs), giftCoins),
       )
     expect(expected.length).toBeGreaterThan(20)
-    expect(inOrder(rows)).toEqual(inOrder(expected))
+    expect(sortRows(rows)).toEqual(sortRows(expected))
   })
 
   it('each remaining example query in the warehouse guide returns at least one row', async () => {
     const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
-    expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
+    expect(queries.filter((sql) => query(freezeNow(sql)).length === 0)).toEqual([])
   })
 }
 
 describe('the warehouse views', () => {
   it('are tested against ledgers with lost room creation callbacks', () => {
     const lostCreates = ledgers.flatMap((ledger) =>
-      buildRoomTimeline(factsOf(ledger), summarizeFact).filter(
-        ({ beginsLife: begins, life, summary: moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),
+      buildRoomTimeline(getFacts(ledger), summarizeFact).filter(
+        ({ beginsLife, life, summary }) => beginsLife && life > 1 && !['RoomCreated', 'RoomObserved'].includes(summary.type),
       ),
     )
     expect(lostCreates.length).toBeGreaterThan(20)
   })
 
-  let folder: string
+  let directory: string
   let env: Record<string, string>
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-views-'))
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-views-'))
     await once(feed.listen(0, '127.0.0.1'), 'listening')
     env = { LEDGER_URL: `http://127.0.0.1:${(feed.address() as AddressInfo).port}`, API_KEY: 'key' }
   })
   afterAll(async () => {
     feed.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
-  const start = async (file: string, more: Readonly<Record<string, string>> = {}) => {
-    await writeFile(join(folder, file), await codeOf(page, `${file}:`))
-    return startForeign('sh', [file], { cwd: folder, env: { ...env, ...more } })
+  const startLoader = async (file: string, extraEnv: Readonly<Record<string, string>> = {}) => {
+    await writeFile(join(directory, file), await codeOf(page, `${file}:`))
+    return startForeign('sh', [file], { cwd: directory, env: { ...env, ...extraEnv } })
   }
 
   needing(['curl', 'psql', 'initdb', 'postgres'], 'the views in PostgreSQL', () => {
@@ -354,11 +380,11 @@ describe('the warehouse views', () => {
       let postgres: Postgres
       beforeAll(async () => {
         postgres = await startPostgres()
-        const loading = await start('load-postgres.sh', postgres.env)
-        const count = () =>
+        const loader = await startLoader('load-postgres.sh', postgres.env)
+        const readCursor = () =>
           postgres.query(`SELECT count(*) FROM pg_class WHERE relname = 'feed'`)[0] === '1' && postgres.query('SELECT cursor FROM feed')[0]
-        await eventually(count, (cursor) => cursor === String(events.length))
-        await loading.kill()
+        await eventually(readCursor, (cursor) => cursor === String(events.length))
+        await loader.kill()
         postgres.query(views)
       })
       afterAll(() => postgres.close())
@@ -370,7 +396,7 @@ describe('the warehouse views', () => {
     describe('in DuckDB', () => {
       const query = (sql: string) =>
         execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], {
-          cwd: folder,
+          cwd: directory,
           input: sql,
           encoding: 'utf8',
           maxBuffer: 2 ** 28,
@@ -378,8 +404,8 @@ describe('the warehouse views', () => {
           .split('\n')
           .slice(0, -1)
       beforeAll(async () => {
-        const loading = await start('load-duckdb.sh')
-        await loading.ended
+        const loader = await startLoader('load-duckdb.sh')
+        await loader.ended
         query(views)
       })
       defineTests(query)

@@ -108,9 +108,9 @@ it(
         expect(page.events).toContainEqual(expect.objectContaining({ subject: roomId, data: expect.objectContaining({ to }) as object }))
       }
 
-      const listNamedRooms = async (): Promise<Set<string>> =>
+      const listReportedRooms = async (): Promise<Set<string>> =>
         new Set((await server.get('/v1/status')).streamProblems.map(({ stream }: { stream: string }) => stream.slice('room-'.length)))
-      await expect.poll(listNamedRooms, { timeout: 20_000 }).toEqual(affectedRooms)
+      await expect.poll(listReportedRooms, { timeout: 20_000 }).toEqual(affectedRooms)
       await server.world.anonymous.get('/health/ready').expect(200)
     }
   },

@@ -8,7 +8,7 @@ import { startReceiver } from '../../support/receiver.js'
 import { startSharedServer, type SharedServer } from '../../support/shared-server.js'
 import { verifyExportOf } from '../../support/verify-export-of.js'
 
-const waitLonger = { timeout: 20_000 }
+const longTimeout = { timeout: 20_000 }
 
 /** Builds events that use the ledger's event types, but not its formats. */
 const createForeignEvents = (types: readonly string[]): EventData[] => {
@@ -45,7 +45,7 @@ describe("the service, when non-room streams contain other programs' events", ()
       .filter(({ kind }: { kind: string }) => kind === 'foreign-events')
       .map(({ stream }: { stream: string }) => stream)
   const expectReported = async (streams: readonly string[]): Promise<void> => {
-    await expect.poll(listReportedStreams, waitLonger).toEqual(expect.arrayContaining([...streams]))
+    await expect.poll(listReportedStreams, longTimeout).toEqual(expect.arrayContaining([...streams]))
   }
   /** Appends foreign events to the streams, runs the check, and then expects the streams to be reported. */
   const withForeignEvents = async (typesByStream: Record<string, readonly string[]>, check: () => Promise<void>): Promise<void> => {
@@ -55,14 +55,14 @@ describe("the service, when non-room streams contain other programs' events", ()
   }
   const eraseAccount = async (account: string): Promise<void> => {
     const { body } = await server.world.api('post', '/v1/erasures').send({ account, reason: 'Request 12' }).expect(202)
-    await expect.poll(async () => (await server.get(`/v1/erasures/${body.erasureId}`)).status, waitLonger).toBe('done')
+    await expect.poll(async () => (await server.get(`/v1/erasures/${body.erasureId}`)).status, longTimeout).toBe('done')
   }
   const recordEndedLife = (roomId: string, owner: string): Promise<void> =>
     sendCallbacks(server.world, createBody(roomId, owner, Date.now() - 9_000), destroyBody(roomId, Date.now() - 8_000))
 
-  it('starts a new ledger, and names the streams in the status and in doctor', async () => {
+  it('starts a new ledger, and reports the affected streams in the status endpoint and the doctor command', async () => {
     expect((await server.get('/v1/audit/public-keys')).items).toHaveLength(1)
-    await expect.poll(listReportedStreams, waitLonger).toEqual(Object.keys(startupStreams).toSorted())
+    await expect.poll(listReportedStreams, longTimeout).toEqual(Object.keys(startupStreams).toSorted())
     expect((await server.runCommand('doctor')).stdout).toMatch(/^note .* auditKeys .* did not write/m)
   })
 
@@ -87,7 +87,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     const listSubjects = (): string[] => receiver.deliveries.map(({ body }) => JSON.parse(body).subject)
     await server.world.api('put', '/v1/webhooks/hook').send({ url: receiver.url, from: 'now' }).expect(201)
     await server.create('before')
-    await expect.poll(listSubjects, waitLonger).toEqual(['before'])
+    await expect.poll(listSubjects, longTimeout).toEqual(['before'])
 
     const streams = {
       webhooks: ['ConsumerRegistered', 'ConsumerChanged'],
@@ -97,7 +97,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     await server.world.restart({}, () => appendForeignEvents(server.admin, streams))
     await server.create('after')
 
-    await expect.poll(listSubjects, waitLonger).toEqual(['before', 'after'])
+    await expect.poll(listSubjects, longTimeout).toEqual(['before', 'after'])
     expect((await server.get('/v1/webhooks')).items).toMatchObject([{ name: 'hook' }])
     await expectReported(Object.keys(streams))
     await server.world.api('delete', '/v1/webhooks/hook').expect(204)
@@ -204,7 +204,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     const bodies = [
       createBody(roomId, 'anna', start),
       seatsBody(roomId, { 0: 'anna', 1: 'ben' }, start + 1),
-      // The report about carla is stored in a separate event, once she takes a seat.
+      // The member callback about carla is buffered, and is stored as a separate event once she takes a seat.
       memberBody(roomId, 'Leave', ['anna', 'ben', 'carla', 'viewer'], start + 3),
       seatsBody(roomId, { 2: 'carla' }, start + 2),
       seatsBody(roomId, { 0: 'anna', 1: 'ben', 2: 'carla' }, start + 4),
@@ -214,7 +214,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     await hideEvents(stream)
     await server.restartEmpty()
     await expect
-      .poll(() => server.get('/v1/status'), waitLonger)
+      .poll(() => server.get('/v1/status'), longTimeout)
       .toMatchObject({
         streamProblems: expect.arrayContaining([expect.objectContaining({ stream, kind: roomId })]) as object,
       })

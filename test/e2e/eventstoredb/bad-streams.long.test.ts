@@ -11,10 +11,10 @@ import { foreignEvents, startSharedServer, type SharedServer } from '../../suppo
 import { eventually } from '../../support/world.js'
 
 /** The source that earlier releases deployed. It faults on an event without metadata. */
-const faultingSource = (name: string): string =>
+const buildFaultingSource = (name: string): string =>
   `// room-ledger projection ${name}, version 2\nfromCategory('room').when({ RoomCreated: (state, event) => { event.body.info.roomName } })`
 
-const waitLonger = { timeout: 20_000 }
+const longTimeout = { timeout: 20_000 }
 
 describe('the service, when one stream on a shared EventStoreDB is damaged or restricted', () => {
   let server: SharedServer
@@ -23,7 +23,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       await admin.appendToStream('room-type-9', jsonEvent({ type: 'RoomCreated', data: { hotel: 'x' } }))
       await admin.enableProjection('$by_category')
       for (const name of ['room-history', 'owner-trail']) {
-        await admin.createProjection(name, faultingSource(name), { emitEnabled: true })
+        await admin.createProjection(name, buildFaultingSource(name), { emitEnabled: true })
         await eventually(async () => (await admin.getProjectionStatus(name).then(({ status }) => status, String)).includes('Faulted'))
       }
     })
@@ -42,14 +42,14 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   }
   const expectProjectionsToCatchUp = async (): Promise<void> => {
     await expect
-      .poll(async () => (await server.get('/v1/projections')).items, waitLonger)
+      .poll(async () => (await server.get('/v1/projections')).items, longTimeout)
       .toMatchObject([0, 1].map(() => ({ status: 'Running', lag: 0, caughtUp: true })))
   }
-  const ownersOf = async (roomId: string): Promise<string[]> =>
+  const getOwners = async (roomId: string): Promise<string[]> =>
     (await server.get(`/v1/rooms/${roomId}/owners`)).items.map(({ to }: { to: string }) => to)
   const countInLog = async (stream: string): Promise<number> =>
     (await Array.fromAsync(server.admin.readAll())).filter(({ event }) => event?.streamId === stream).length
-  const doctorLinesAbout = async (text: string): Promise<string[]> =>
+  const findDoctorLines = async (text: string): Promise<string[]> =>
     (await server.runCommand('doctor')).stdout.split('\n').filter((line) => line.includes(text))
 
   it("replaces projections that had faulted on another program's event before the service was upgraded", async () => {
@@ -57,7 +57,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await expectOtherRoomsToWork()
     await server.expectProblems('type-9', ['foreign-events'])
     await server.world.api('get', '/v1/rooms/type-9').expect(404)
-    expect(await doctorLinesAbout('room-type-9')).toEqual([expect.stringMatching(/^note .* did not write/)])
+    expect(await findDoctorLines('room-type-9')).toEqual([expect.stringMatching(/^note .* did not write/)])
   })
 
   it.each(Object.keys(foreignEvents).map((name, index) => [name, `foreign${index}`]))(
@@ -77,7 +77,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       await server.changeOwner(roomId, 'anna', 'ben')
       expect((await server.get(`/v1/events?after=${skippedPage.cursor}`)).events).toMatchObject([{ data: { to: 'ben' } }])
       await server.expectOwner(roomId, 'ben')
-      expect(await ownersOf(roomId)).toEqual(['anna', 'ben'])
+      expect(await getOwners(roomId)).toEqual(['anna', 'ben'])
       expect((await server.get(`/v1/rooms/${roomId}/history`)).items).toHaveLength(2)
       expect((await server.get(`/v1/audit/anomalies?roomId=${roomId}&kind=events-missing`)).items).toEqual([])
     },
@@ -105,7 +105,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       .send({ account: 'eve', reason: 'Request 12' })
       .expect(({ status }) => expect(status).toBeLessThan(300))
     await server.expectOwner('foreign10', 'ben')
-    expect(await ownersOf('foreign10')).toEqual(['anna', 'ben'])
+    expect(await getOwners('foreign10')).toEqual(['anna', 'ben'])
   })
 
   it("quarantines a room's callbacks while an ACL denies access, and restores the room afterward", async () => {
@@ -120,7 +120,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await expectOtherRoomsToWork()
     expect((await server.world.api('get', '/v1/rooms/locked').expect(503)).body.type).toBe('/problems/room-access-denied')
     expect((await server.get(`/v1/events?after=${cursor}`)).events).toMatchObject([{ subject: 'bystander' }])
-    expect(await doctorLinesAbout('room-locked')).toEqual([expect.stringMatching(/^fix .* ACL/)])
+    expect(await findDoctorLines('room-locked')).toEqual([expect.stringMatching(/^fix .* ACL/)])
 
     await server.admin.setStreamMetadata('room-locked', {})
     await server.expectProblems('locked', [])
@@ -164,7 +164,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.expectProblems('frozen', ['read-only'])
     await server.changeOwner('frozen', 'anna', 'ben')
     await server.expectOwner('frozen', 'anna')
-    expect(await ownersOf('frozen')).toEqual(['anna'])
+    expect(await getOwners('frozen')).toEqual(['anna'])
   })
 
   it('reports no problem for stream metadata that does not restrict the service', async () => {
@@ -188,7 +188,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.expectOwner('deleted', undefined)
     await eventually(async () => (await server.world.api('get', '/v1/rooms/deleted')).status === 404)
     await expectProjectionsToCatchUp()
-    expect(await doctorLinesAbout('room-deleted')).toEqual([expect.stringMatching(/^fix .* was deleted/)])
+    expect(await findDoctorLines('room-deleted')).toEqual([expect.stringMatching(/^fix .* was deleted/)])
     await server.world.callback(change).expect(200)
     expect(await countInLog('room-deleted')).toBe(2)
 
@@ -204,7 +204,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.create('undone')
     await server.admin.deleteStream('room-undone')
     await server.expectProblems('undone', ['soft-deleted'])
-    // The server answers the first change by setting $tb to the next revision, so it takes two.
+    // After the first metadata write, the server sets $tb to the next revision, so a second write is needed.
     await eventually(async () => {
       await server.admin.setStreamMetadata('room-undone', {})
       return (await server.findListed('undone')) !== undefined
@@ -256,12 +256,12 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.admin.deleteStream('roomHistory-output')
 
     expect((await server.get('/v1/rooms/output/history')).items).toMatchObject([{ type: 'RoomCreated' }])
-    const stateReason = async () => (await server.get('/v1/projections')).items[0].stateReason
-    await expect.poll(stateReason, waitLonger).toContain('roomHistory-output')
-    expect(await doctorLinesAbout('roomHistory-output')).toEqual([expect.stringMatching(/^fix .* rebuild/)])
+    const getStateReason = async () => (await server.get('/v1/projections')).items[0].stateReason
+    await expect.poll(getStateReason, longTimeout).toContain('roomHistory-output')
+    expect(await findDoctorLines('roomHistory-output')).toEqual([expect.stringMatching(/^fix .* rebuild/)])
     expect(await server.runCommand('projections', 'rebuild', 'room-history')).toMatchObject({ code: 0 })
-    await expect.poll(stateReason, waitLonger).toBeNull()
-    await expect.poll(() => doctorLinesAbout('roomHistory-output'), waitLonger).toEqual([])
+    await expect.poll(getStateReason, longTimeout).toBeNull()
+    await expect.poll(() => findDoctorLines('roomHistory-output'), longTimeout).toEqual([])
   })
 
   it('keeps serving owner trails after another program faults the projection by writing to its output stream', async () => {
@@ -270,20 +270,20 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.admin.appendToStream('ownerTrail-invaded', jsonEvent({ type: 'Note', data: {} }))
     await server.changeOwner('invaded', 'anna', 'ben')
 
-    const readiness = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.projections
-    await expect.poll(readiness, { timeout: 40_000 }).toMatchObject({
+    const getProjectionReadiness = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.projections
+    await expect.poll(getProjectionReadiness, { timeout: 40_000 }).toMatchObject({
       state: 'stuck',
       'owner-trail': { status: 'Faulted', stateReason: expect.stringContaining('ownerTrail-invaded') as string },
     })
     await expectOtherRoomsToWork()
-    expect(await ownersOf('invaded')).toEqual(['anna', 'ben'])
+    expect(await getOwners('invaded')).toEqual(['anna', 'ben'])
 
     await server.admin.deleteStream('ownerTrail-invaded')
     expect(await server.runCommand('projections', 'rebuild', 'owner-trail')).toMatchObject({ code: 0 })
     await expectProjectionsToCatchUp()
   })
 
-  it('names the stream and position of an event that it cannot index, and indexes the other rooms', async () => {
+  it('reports the stream and position of an event that it cannot index, and indexes the other rooms', async () => {
     await server.create('newer')
     const { type, data, metadata } = await server.readFirst('room-newer')
     const event = jsonEvent({ type, data, metadata: { ...metadata, schema: 2 } })
@@ -295,7 +295,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     expect(body).toMatchObject({ directory: 'stuck', details: { directory: { stuckAt: { stream: 'room-newer', position } } } })
     const { text } = await server.world.api('get', '/metrics').expect(200)
     expect(text).toContain(`room_ledger_read_model_stuck{model="directory",stream="room-newer",position="${position}"} 1`)
-    expect(await doctorLinesAbout('is stuck')).toEqual([expect.stringMatching(`^fix .* position ${position}, in stream room-newer`)])
+    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(`^fix .* position ${position}, in stream room-newer`)])
 
     await server.admin.tombstoneStream('room-newer')
     await server.expectProblems('newer', ['hard-deleted'])
@@ -310,8 +310,8 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
 
     const readTree = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.tree
     const stuckAt = { stream: 'room-unaudited', position: expect.stringMatching(/^\d+$/) as string }
-    await expect.poll(readTree, waitLonger).toMatchObject({ state: 'stuck', stuckAt })
-    expect(await doctorLinesAbout('is stuck')).toEqual([expect.stringMatching(/^fix .* Merkle tree .* room-unaudited/)])
+    await expect.poll(readTree, longTimeout).toMatchObject({ state: 'stuck', stuckAt })
+    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(/^fix .* Merkle tree .* room-unaudited/)])
 
     db.exec('DROP TRIGGER fail')
     await expect.poll(readTree, { timeout: 30_000 }).toEqual({ status: 'up' })

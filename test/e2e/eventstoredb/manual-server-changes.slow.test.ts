@@ -18,11 +18,11 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     await world.close()
   })
 
-  const listed = async (roomId: string) =>
+  const findListedRoom = async (roomId: string) =>
     (await world.api('get', `/v1/rooms?q=${roomId}`)).body.items.find((room: { roomId: string }) => room.roomId === roomId)
-  const signedSize = async () =>
+  const getSignedSize = async () =>
     Math.max(0, ...(await world.api('get', '/v1/audit/checkpoints?limit=500')).body.items.map(({ size }: { size: number }) => size))
-  const callbackOf = (roomId: string, newOwner: string) => ({
+  const buildOwnerCallback = (roomId: string, newOwner: string) => ({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: roomId,
     OriginalOwner_Account: 'anna',
@@ -34,36 +34,36 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
   it('reports a hard-deleted room as deleted, and keeps indexing and auditing the other rooms', async () => {
     await steps.create('deleted').set('Prefer', 'wait=10').expect(200)
     await steps.create('other').set('Prefer', 'wait=10').expect(200)
-    await eventually(() => listed('deleted'))
+    await eventually(() => findListedRoom('deleted'))
 
     await admin.tombstoneStream('room-deleted', { expectedRevision: ANY })
     await steps.giveTo('other', 'ben').set('Prefer', 'wait=10').expect(200)
 
     expect(
       await eventually(
-        () => listed('other'),
+        () => findListedRoom('other'),
         (room) => room.owner === 'ben',
       ),
     ).toBeDefined()
-    await eventually(async () => (await listed('deleted')) === undefined)
+    await eventually(async () => (await findListedRoom('deleted')) === undefined)
     expect((await world.api('get', '/v1/broadcasts?roomId=deleted').expect(200)).body.items).toEqual([])
     for (const path of ['', '/history', '/owners']) {
       expect((await world.api('get', `/v1/rooms/deleted${path}`).expect(404)).body.detail).toMatch(
         /stream of room .* was deleted in the event store/,
       )
     }
-    const size = await signedSize()
+    const size = await getSignedSize()
     await steps.giveTo('other', 'carla').set('Prefer', 'wait=10').expect(200)
-    await eventually(async () => (await signedSize()) > size)
+    await eventually(async () => (await getSignedSize()) > size)
     expect((await steps.giveTo('deleted', 'ben')).body.type).toMatch(/room-record-deleted$/)
 
     // The store can no longer append to the room's stream, so the whole callback is quarantined.
-    await world.callback(callbackOf('deleted', 'dora')).expect(200)
+    await world.callback(buildOwnerCallback('deleted', 'dora')).expect(200)
     const { items } = (await world.api('get', '/v1/quarantine').expect(200)).body
     // A real server is shared, so it may contain callbacks from other tests.
     expect(items.at(-1)).toMatchObject({ why: expect.stringContaining('deleted at the event store') as string })
     await world.restart()
-    await eventually(async () => (await listed('other'))?.owner === 'carla' && (await listed('deleted')) === undefined)
+    await eventually(async () => (await findListedRoom('other'))?.owner === 'carla' && (await findListedRoom('deleted')) === undefined)
   })
 
   it.each([
@@ -77,14 +77,14 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     await world.restart()
 
     for (const owner of ['ben', 'carla']) {
-      await world.callback(callbackOf(roomId, owner)).expect(200)
+      await world.callback(buildOwnerCallback(roomId, owner)).expect(200)
     }
 
     expect(await world.store.events(`room-${roomId}`)).toEqual(
       expect.arrayContaining([expect.objectContaining({ type: 'OwnerChanged', data: expect.objectContaining({ to: 'carla' }) as object })]),
     )
     await eventually(
-      () => listed(roomId),
+      () => findListedRoom(roomId),
       (room) => room?.owner === 'carla',
     )
     expect((await steps.owners(roomId)).items.at(-1).to).toBe('carla')
@@ -99,34 +99,34 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     await eventually(async () => (await Array.fromAsync(admin.readStream('room-aged')).catch(() => [])).length === 0)
     await world.restart()
     await world.api('get', '/v1/rooms/aged').expect(404)
-    await world.callback(callbackOf('aged', 'ben')).expect(200)
+    await world.callback(buildOwnerCallback('aged', 'ben')).expect(200)
     expect((await world.store.events('room-aged')).at(-1)).toMatchObject({ type: 'OwnerChanged', data: { to: 'ben' } })
   })
 
   it.each(['$by_category', 'owner-trail'])('reports and restarts the projection %s after someone stops it', async (name) => {
     // The service responds with 503 if the server is slow to report the status or to catch up.
-    const answered = async (path: string) =>
+    const getItemsWhenAvailable = async (path: string) =>
       (
         await eventually(
           () => world.api('get', path),
           ({ status }) => status !== 503,
         )
       ).body.items
-    const states = () => answered('/v1/projections')
-    const trail = (items: readonly { name: string }[]) => items.find((one) => one.name === 'owner-trail')
-    // The service may have restarted the projection before this request, because it restarts a repeatedly stopped one immediately.
-    const stopped = async () => {
+    const getProjections = () => getItemsWhenAvailable('/v1/projections')
+    const findOwnerTrail = (items: readonly { name: string }[]) => items.find((projection) => projection.name === 'owner-trail')
+    // This is polled, because the service immediately restarts a projection that is stopped repeatedly, possibly before the request.
+    const stopAndGetStatus = async () => {
       await admin.disableProjection(name)
-      return trail(await states())
+      return findOwnerTrail(await getProjections())
     }
-    await expect.poll(stopped).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
+    await expect.poll(stopAndGetStatus).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
     await steps
       .giveTo('other', name === 'owner-trail' ? 'dora' : 'eve')
       .set('Prefer', 'wait=10')
       .expect(200)
-    await eventually(states, (items) =>
+    await eventually(getProjections, (items) =>
       items.every(({ status, lag }: { status: string; lag: number }) => status === 'Running' && lag === 0),
     )
-    expect((await answered('/v1/rooms/other/owners')).at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
+    expect((await getItemsWhenAvailable('/v1/rooms/other/owners')).at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
   })
 })

@@ -10,22 +10,22 @@ describe('a running service whose EventStoreDB is restored from an older backup'
   it('serves the remaining data, stops signing checkpoints, and records new callbacks', async () => {
     const steps = stepsIn(world)
     const get = async (path: string) => world.api('get', path)
-    const listed = async () => (await get('/v1/rooms?sort=roomId')).body.items.map(({ roomId }: { roomId: string }) => roomId)
-    const status = async () => (await get('/v1/status')).body
+    const listRoomIds = async () => (await get('/v1/rooms?sort=roomId')).body.items.map(({ roomId }: { roomId: string }) => roomId)
+    const getStatus = async () => (await get('/v1/status')).body
     await steps.create('kept').set('Prefer', 'wait=10').expect(200)
     await steps.owners('kept')
     const restore = world.store.double!.backUp()
     await steps.giveTo('kept', 'ben').set('Prefer', 'wait=10').expect(200)
     await steps.create('lost').set('Prefer', 'wait=10').expect(200)
-    await eventually(listed, (ids) => ids.length === 2)
-    const { checkpoint: before } = await eventually(status, ({ checkpoint }) => checkpoint.last?.size >= 9)
+    await eventually(listRoomIds, (ids) => ids.length === 2)
+    const { checkpoint: before } = await eventually(getStatus, ({ checkpoint }) => checkpoint.last?.size >= 9)
 
     await restore()
 
-    await eventually(listed, (ids) => ids.length === 1)
+    await eventually(listRoomIds, (ids) => ids.length === 1)
     expect((await steps.room('kept')).owner).toBe('anna')
     expect((await get('/v1/rooms/lost')).status).toBe(404)
-    const { checkpoint } = await eventually(status, (now) => now.checkpoint.refused !== null)
+    const { checkpoint } = await eventually(getStatus, (current) => current.checkpoint.refused !== null)
     expect(checkpoint.refused).toMatch(/has a checkpoint of \d+ events.*restored backup/)
     expect(Number(/checkpoint of (\d+)/.exec(checkpoint.refused)![1])).toBeGreaterThanOrEqual(before.last.size)
     await steps.giveTo('kept', 'carla').set('Prefer', 'wait=10').expect(200)

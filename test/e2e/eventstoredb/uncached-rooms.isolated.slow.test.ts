@@ -38,7 +38,7 @@ describe('an instance that receives callbacks for uncached rooms', () => {
     await sendRound(1)
     await waitForIndex()
 
-    // The follower reads one event whenever it subscribes again, to detect a restored backup.
+    // The projector reads one event whenever it resubscribes, to detect a restored backup.
     expect(countRoomReads() - readsBefore).toBeLessThan(roomCount)
     const { roomId } = buildLoadCallback(roomCount, 0, startedAt)
     expect((await world.api('get', `/v1/rooms/${roomId}`)).body).toMatchObject({ owner: 'owner-1', life: 1, origin: 'created' })

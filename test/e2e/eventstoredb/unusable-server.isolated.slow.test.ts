@@ -11,7 +11,7 @@ import { writeKey } from '../../support/settings-for.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
 /** The longest time from the start of the process to its exit, in milliseconds, including module loading. */
-const max = 60_000
+const maxRunTimeMs = 60_000
 const secret = 'hidden-password'
 const users = {
   admin: { password: 'changeit', groups: ['$admins'] },
@@ -31,24 +31,24 @@ interface Case {
 }
 
 describe('a service that starts with an unusable EventStoreDB', () => {
-  let folder: string
-  let key: string
-  let acls: Double
-  const begun = new Map<Case, Promise<Program>>()
+  let directory: string
+  let keysFile: string
+  let aclServer: Double
+  const startedCases = new Map<Case, Promise<Program>>()
   const doubles: Double[] = []
   const programs: Program[] = []
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-refused-'))
-    key = (await writeKey(folder)).file
-    acls = await withAcls()
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-refused-'))
+    keysFile = (await writeKey(directory)).file
+    aclServer = await startServerWithAcls()
     // The starts are staggered by the duration of one fast failure, so that each is timed without competing for the CPU.
-    const atOnce = cases.filter(({ code, waits }) => code === 1 && !waits)
-    for (const [index, each] of cases.filter(({ waits }) => waits).entries()) {
-      begun.set(each, begin(each))
-      const pace = atOnce[index]!
-      begun.set(pace, begin(pace))
+    const fastCases = cases.filter(({ code, waits }) => code === 1 && !waits)
+    for (const [index, testCase] of cases.filter(({ waits }) => waits).entries()) {
+      startedCases.set(testCase, startCase(testCase))
+      const fastCase = fastCases[index]!
+      startedCases.set(fastCase, startCase(fastCase))
       await (
-        await begun.get(pace)!
+        await startedCases.get(fastCase)!
       ).ended
     }
   })
@@ -58,17 +58,17 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     }
     await Promise.all(programs.map(({ ended }) => ended))
     await Promise.all(doubles.map((double) => double.close()))
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
-  const double = async (options: DoubleOptions = {}): Promise<Double> => {
-    const made = await startDouble(options)
-    doubles.push(made)
-    return made
+  const startServer = async (options: DoubleOptions = {}): Promise<Double> => {
+    const server = await startDouble(options)
+    doubles.push(server)
+    return server
   }
   /** A server whose ACLs give `reader` read-only access to everything that the service reads, and give `guest` no access. */
-  const withAcls = async (): Promise<Double> => {
-    const server = await double({ tls: true, users })
+  const startServerWithAcls = async (): Promise<Double> => {
+    const server = await startServer({ tls: true, users })
     const admin = EventStoreDBClient.connectionString(server.urlAs('admin', 'changeit'))
     for (const stream of ['$all', '$projections-$all', '$projections-room-history', '$projections-owner-trail', '$ce-room']) {
       await admin.setStreamMetadata(stream, { acl: { readRoles: ['reader'] } })
@@ -78,59 +78,59 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     return server
   }
   /** TLS needs a host name. Node prints a warning for an IP address. */
-  const named = (url: string): string => url.replace('127.0.0.1', 'localhost')
+  const withHostName = (url: string): string => url.replace('127.0.0.1', 'localhost')
   const start = async (url: string): Promise<Program> => {
-    const cwd = await mkdtemp(join(folder, 'run-'))
+    const cwd = await mkdtemp(join(directory, 'run-'))
     const program = serve(cwd, {
       PORT: '0',
       DATA_DIR: cwd,
-      EVENT_STORE_URL: named(url),
+      EVENT_STORE_URL: withHostName(url),
       AUDIT_SIGNING_KEY_FILE: keyForTests(),
       LIVE_BASE_URL: 'http://127.0.0.1:1',
       LIVE_SDK_APP_ID: String(sdkAppId),
       LIVE_ADMIN_ACCOUNT: adminAccount,
       LIVE_SECRET_KEY: secretKey,
       LIVE_CALLBACK_TOKEN: token,
-      API_KEYS_FILE: key,
+      API_KEYS_FILE: keysFile,
     })
     programs.push(program)
     return program
   }
 
-  const begin = async ({ url }: Case): Promise<Program> => start(await url())
+  const startCase = async ({ url }: Case): Promise<Program> => start(await url())
 
-  const at = (host: string) => `esdb://guest:${secret}@${host}`
+  const buildUrl = (host: string) => `esdb://guest:${secret}@${host}`
   const cases: readonly Case[] = [
     { name: 'an unsupported URL scheme', url: () => `postgres://guest:${secret}@host/db`, code: 78, remedy: /must be sqlite:PATH, or an/ },
-    { name: 'an invalid port', url: () => at('host:port?tls=true'), code: 78, remedy: /cannot be parsed\..* Example: esdb:\/\// },
+    { name: 'an invalid port', url: () => buildUrl('host:port?tls=true'), code: 78, remedy: /cannot be parsed\..* Example: esdb:\/\// },
     {
       name: 'an option that has no effect',
-      url: () => at('host:2113?tlsVerifyCert=false'),
+      url: () => buildUrl('host:2113?tlsVerifyCert=false'),
       code: 78,
       remedy: /Set tlsCAFile to the CA certificate/,
     },
     {
       name: 'a missing CA file',
-      url: () => at('host:2113?tlsCAFile=/nowhere/ca.crt'),
+      url: () => buildUrl('host:2113?tlsCAFile=/nowhere/ca.crt'),
       code: 78,
       remedy: /userKeyFile does not exist/,
     },
     {
       name: 'a wrong password',
-      url: async () => (await double({ tls: true, users })).urlAs('admin', secret),
+      url: async () => (await startServer({ tls: true, users })).urlAs('admin', secret),
       code: 1,
       remedy: /access denied. Check the user and password/,
     },
     {
       name: 'a server with projections disabled',
-      url: async () => (await double({ projections: 'none' })).url,
+      url: async () => (await startServer({ projections: 'none' })).url,
       code: 1,
       remedy: /Start .* EVENTSTORE_RUN_PROJECTIONS=All/,
     },
     {
       name: 'a user without permission to manage projections',
       url: async () => {
-        const server = await double()
+        const server = await startServer()
         server.faults.always({ kind: 'denied', on: 'projections' })
         return server.url
       },
@@ -139,33 +139,33 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     },
     {
       name: 'an ACL that denies access to the log',
-      url: () => acls.urlAs('guest', secret),
+      url: () => aclServer.urlAs('guest', secret),
       code: 1,
       remedy: /ACLs.* must be able to read \$all/,
     },
     {
       name: 'an ACL that denies writes to a stream',
-      url: () => acls.urlAs('reader', secret),
+      url: () => aclServer.urlAs('reader', secret),
       code: 1,
       remedy: /access denied. .*ACLs.* read and write streams/,
     },
     {
       name: 'an unknown host',
-      url: () => at('nobody.invalid:2113?tls=true'),
+      url: () => buildUrl('nobody.invalid:2113?tls=true'),
       code: 78,
       remedy: /host name could not be resolved/,
       waits: true,
     },
     {
       name: 'a TLS server with an untrusted CA',
-      url: async () => (await double({ tls: true, users })).urlAs('guest', secret).replace(/&tlsCAFile=.*/, ''),
+      url: async () => (await startServer({ tls: true, users })).urlAs('guest', secret).replace(/&tlsCAFile=.*/, ''),
       code: 1,
       remedy: /certificate of \S+ is not trusted\. Set tlsCAFile/,
       waits: true,
     },
     {
       name: 'tls=true for a server without TLS',
-      url: async () => (await double()).urlAs('guest', secret).replace('tls=false', 'tls=true'),
+      url: async () => (await startServer()).urlAs('guest', secret).replace('tls=false', 'tls=true'),
       code: 1,
       remedy: /does not use TLS\. .* needs tls=false/,
       waits: true,
@@ -173,7 +173,7 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     {
       name: 'a server that goes down after the store is opened',
       url: async () => {
-        const server = await double()
+        const server = await startServer()
         server.faults.always({ kind: 'unavailable', on: 'projections' })
         return server.url
       },
@@ -183,25 +183,25 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     },
   ]
 
-  it.concurrent.each(cases)('reports $name with the setting and the fix, hides the password, and exits with $code', async (each) => {
-    const { code, remedy } = each
-    const program = await (begun.get(each) ?? begin(each))
-    const { afterMs, ...ended } = await program.ended
+  it.concurrent.each(cases)('reports $name with the setting and the fix, hides the password, and exits with $code', async (testCase) => {
+    const { code, remedy } = testCase
+    const program = await (startedCases.get(testCase) ?? startCase(testCase))
+    const { afterMs, ...exitStatus } = await program.ended
     const message = program.stderr()
-    expect(ended).toEqual({ code, signal: null })
+    expect(exitStatus).toEqual({ code, signal: null })
     expect(message).toMatch(remedy)
-    const [first, ...more] = message.trimEnd().split('\n')
-    expect(code === 78 ? more[0] : first).toMatch(/^ *EVENT_STORE_URL:? (?!EVENT_STORE_URL)/)
+    const [firstLine, ...otherLines] = message.trimEnd().split('\n')
+    expect(code === 78 ? otherLines[0] : firstLine).toMatch(/^ *EVENT_STORE_URL:? (?!EVENT_STORE_URL)/)
     expect(message).not.toMatch(/EVENT_STORE_URL.*EVENT_STORE_URL/)
-    expect(more).toHaveLength(code === 78 ? 2 : 0)
+    expect(otherLines).toHaveLength(code === 78 ? 2 : 0)
     expect(program.output()).not.toContain(secret)
     expect(program.output()).not.toMatch(/^\s+at |\\n\s+at /m)
     expect(program.stdout()).not.toMatch(/listening|started/)
-    expect(afterMs).toBeLessThanOrEqual(max)
+    expect(afterMs).toBeLessThanOrEqual(maxRunTimeMs)
   })
 
   it('logs that it is waiting for the server, and starts once the server is up', async () => {
-    const server = await double()
+    const server = await startServer()
     await server.stop()
     const program = await start(server.url)
     await eventually(() =>

@@ -19,7 +19,7 @@ interface Event extends Record<string, unknown> {
 const prefix = `conform-${Date.now()}`
 const roomId = `${prefix}-whole`
 /** The name is unique, because other tests may share the store. */
-const erased = `mia${Date.now()}`
+const erasedAccount = `mia${Date.now()}`
 const info = {
   maxMemberCount: 100,
   category: [1, 2],
@@ -30,11 +30,17 @@ const info = {
 }
 
 /** Produces every event type, through commands, callbacks, reconciliation checks, and an erasure. */
-const everything = async (world: World): Promise<void> => {
+const produceAllEventTypes = async (world: World): Promise<void> => {
   const steps = stepsIn(world)
-  const told = (event: string, more: object) =>
+  const sendCallback = (event: string, overrides: object) =>
     world
-      .callback({ CallbackCommand: `Live.CallbackAfter${event}`, Operator_Account: 'anna', RoomId: roomId, EventTime: Date.now(), ...more })
+      .callback({
+        CallbackCommand: `Live.CallbackAfter${event}`,
+        Operator_Account: 'anna',
+        RoomId: roomId,
+        EventTime: Date.now(),
+        ...overrides,
+      })
       .expect(200)
 
   await steps
@@ -44,28 +50,28 @@ const everything = async (world: World): Promise<void> => {
     .expect(200)
   await steps.update(roomId, { roomName: 'Second', notice: 'Welcome', takeSeatMode: 'ApplyToTake' })
   await steps.giveTo(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
-  await told('SetMetadata', { Metadata: [{ Key: '__proto__', Value: 'b' }] })
-  await told('DelMetadata', { Keys: ['__proto__'] })
-  await told('ModifyAdmin', { Admin_Account: [144115216631667826n.toString(), 'carl'], opType: 'add' })
+  await sendCallback('SetMetadata', { Metadata: [{ Key: '__proto__', Value: 'b' }] })
+  await sendCallback('DelMetadata', { Keys: ['__proto__'] })
+  await sendCallback('ModifyAdmin', { Admin_Account: [144115216631667826n.toString(), 'carl'], opType: 'add' })
   await steps.destroy(roomId).set('Prefer', 'wait=10').expect(200)
   // The vendor rejects this command.
   await steps.giveTo(`${prefix}-absent`, 'ben').expect(404)
   // These commands get no clear response: one for a room that exists, and one for a room that never did.
   await steps.create(`${prefix}-lost`).set('Prefer', 'wait=10').expect(200)
   await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApi) })
-  const lost = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
+  const unclearResponses = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
   await steps.faults()
-  for (const { body } of lost) {
+  for (const { body } of unclearResponses) {
     await steps.ended(body.operationId)
   }
   // The room changes owner and is then destroyed, both without a callback.
   await steps.faults({ drop: 1 })
-  await steps.act('transferOwner', `${prefix}-lost`, { newOwner: erased })
+  await steps.act('transferOwner', `${prefix}-lost`, { newOwner: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
-  await steps.act('dissolve', `${prefix}-lost`, { account: erased })
+  await steps.act('dissolve', `${prefix}-lost`, { account: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
   await steps.faults()
-  await world.api('post', '/v1/erasures').send({ account: erased, reason: 'asked for' }).expect(202)
+  await world.api('post', '/v1/erasures').send({ account: erasedAccount, reason: 'asked for' }).expect(202)
 }
 
 describe('the events in the feed', () => {
@@ -74,24 +80,26 @@ describe('the events in the feed', () => {
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '300', LIVE_TIMEOUT_MS: '2000' })
     const { cursor } = (await world.api('get', '/v1/events?after=now')).body
-    await everything(world)
-    const read = async () => {
+    await produceAllEventTypes(world)
+    const readEvents = async () => {
       const { body } = await world.api('get', `/v1/events?after=${cursor}&limit=500`).expect(200)
       return (body.events as Event[]).filter(({ subject }) => subject.startsWith(prefix))
     }
-    events = await eventually(read, (found) => roomEventTypes.every((type) => found.some((event) => event.type === `room-ledger.${type}`)))
+    events = await eventually(readEvents, (feedEvents) =>
+      roomEventTypes.every((type) => feedEvents.some((event) => event.type === `room-ledger.${type}`)),
+    )
   })
   afterAll(() => world.close())
 
   it('match docs/asyncapi.yaml in both envelope and data, for every event type', async () => {
-    const validatorOf = await readFeedSchemas()
+    const getValidator = await readFeedSchemas()
 
     for (const event of events) {
-      const valid = validatorOf(`${event.type.replace('room-ledger.', '')}Event`)
-      expect([event, valid(event), valid.errors]).toEqual([event, true, null])
+      const validate = getValidator(`${event.type.replace('room-ledger.', '')}Event`)
+      expect([event, validate(event), validate.errors]).toEqual([event, true, null])
       // The schema rejects unknown fields, both in the envelope and in the data.
-      expect(valid({ ...event, stranger: 1 })).toBe(false)
-      expect(valid({ ...event, data: { ...event.data, stranger: 1 } })).toBe(false)
+      expect(validate({ ...event, stranger: 1 })).toBe(false)
+      expect(validate({ ...event, data: { ...event.data, stranger: 1 } })).toBe(false)
     }
   })
 
@@ -108,24 +116,24 @@ describe('the events in the feed', () => {
 
   it('survive a round trip through the CloudEvents SDK for Node', () => {
     for (const event of events) {
-      const read = new CloudEvent(event, true)
-      expect(read.validate()).toBe(true)
-      expect(JSON.parse(JSON.stringify(read))).toEqual(event)
+      const parsed = new CloudEvent(event, true)
+      expect(parsed.validate()).toBe(true)
+      expect(JSON.parse(JSON.stringify(parsed))).toEqual(event)
       expect(Object.keys(event).filter((name) => !/^[a-z\d]{1,20}$/.test(name))).toEqual([])
     }
   })
 
   it('include CloudEvents attributes for the actor, the time, the broadcast number, and the operation', () => {
-    const of = (type: string) => events.find((event) => event.type === `room-ledger.${type}` && event.subject === roomId)!
-    const { data: requested, ...request } = of('RoomCreationRequested')
+    const findEvent = (type: string) => events.find((event) => event.type === `room-ledger.${type}` && event.subject === roomId)!
+    const { data: requestData, ...request } = findEvent('RoomCreationRequested')
     const common = {
       specversion: '1.0',
       source: '/sdk-apps/1400000000',
       subject: roomId,
       partitionkey: roomId,
       datacontenttype: 'application/json',
-      operationid: requested['operationId'],
-      correlationid: requested['operationId'],
+      operationid: requestData['operationId'],
+      correlationid: requestData['operationId'],
     }
     expect(request).toMatchObject({
       ...common,
@@ -137,11 +145,11 @@ describe('the events in the feed', () => {
       authid: 'all',
       time: request['recordedtime'],
     })
-    expect(requested['requestedBy']).toEqual({ kind: 'apiKey', id: 'all', onBehalfOf: 'Zoë' })
+    expect(requestData['requestedBy']).toEqual({ kind: 'apiKey', id: 'all', onBehalfOf: 'Zoë' })
     expect(Object.keys(request)).not.toContain('life')
 
-    expect(of('RequestAccepted')).toMatchObject({ ...common, authtype: 'system', authid: 'room-ledger', causationid: request.id })
-    expect(of('RoomCreated')).toMatchObject({
+    expect(findEvent('RequestAccepted')).toMatchObject({ ...common, authtype: 'system', authid: 'room-ledger', causationid: request.id })
+    expect(findEvent('RoomCreated')).toMatchObject({
       ...common,
       origin: 'callback',
       life: 1,
@@ -150,9 +158,15 @@ describe('the events in the feed', () => {
       causationid: request.id,
       attribution: 'unique',
     })
-    const { operationid, causationid, attribution, ...foreign } = of('RoomAdminsChanged')
+    const { operationid, causationid, attribution, ...externalEvent } = findEvent('RoomAdminsChanged')
     expect([operationid, causationid, attribution]).toEqual([undefined, undefined, undefined])
-    expect(foreign).toMatchObject({ life: 1, authtype: 'app_user', authid: 'anna', correlationid: foreign.id, timesource: 'eventTime' })
+    expect(externalEvent).toMatchObject({
+      life: 1,
+      authtype: 'app_user',
+      authid: 'anna',
+      correlationid: externalEvent.id,
+      timesource: 'eventTime',
+    })
     expect(events.find(({ subject, data }) => subject === `${prefix}-never` && data['exists'] === false)).toMatchObject({
       life: 0,
       origin: 'reconciliation',
@@ -162,12 +176,14 @@ describe('the events in the feed', () => {
   })
 
   it('include the notbefore attribute only when detected by reconciliation', () => {
-    const lost = events.filter(({ subject }) => subject === `${prefix}-lost`)
-    const lastOfAnna = lost.findLast(({ data }) => data['owner'] === 'anna')!
-    const found = lost.find(({ type, data }) => type === 'room-ledger.OwnerChanged' && /^erased:\d+$/.test(String(data['to'])))!
-    const gone = lost.find(({ type }) => type === 'room-ledger.RoomDestroyed')!
+    const lostRoomEvents = events.filter(({ subject }) => subject === `${prefix}-lost`)
+    const lastEventWithAnna = lostRoomEvents.findLast(({ data }) => data['owner'] === 'anna')!
+    const ownerChanged = lostRoomEvents.find(
+      ({ type, data }) => type === 'room-ledger.OwnerChanged' && /^erased:\d+$/.test(String(data['to'])),
+    )!
+    const roomDestroyed = lostRoomEvents.find(({ type }) => type === 'room-ledger.RoomDestroyed')!
 
-    expect([found['notbefore'], gone['notbefore']]).toEqual([lastOfAnna['time'], found['time']])
+    expect([ownerChanged['notbefore'], roomDestroyed['notbefore']]).toEqual([lastEventWithAnna['time'], ownerChanged['time']])
     expect(events.filter((event) => 'notbefore' in event && event['timesource'] !== 'observed')).toEqual([])
   })
 

@@ -11,8 +11,8 @@ interface Event {
   readonly cursor: string
   readonly recordedtime: string
 }
-const typesOf = (events: readonly Event[]) => events.map(({ type }) => type.replace('room-ledger.', ''))
-const idsOf = (events: readonly Event[]) => events.map(({ id }) => id)
+const getTypes = (events: readonly Event[]) => events.map(({ type }) => type.replace('room-ledger.', ''))
+const getIds = (events: readonly Event[]) => events.map(({ id }) => id)
 
 describe('the API for named consumers', () => {
   let world: World
@@ -23,30 +23,30 @@ describe('the API for named consumers', () => {
   const find = (name: string) => world.api('get', `/v1/consumers/${name}`)
   const read = (name: string, query = '') => world.api('get', `/v1/consumers/${name}/events?${query}`)
   /** An event that was just recorded may not be available yet. */
-  const readSome = (name: string, count: number, query = '') =>
+  const readAtLeast = (name: string, count: number, query = '') =>
     eventually(
       async () => (await read(name, query).expect(200)).body as { events: Event[]; cursor: string },
       ({ events }) => events.length >= count,
     )
   const ack = (name: string, cursor: unknown) => world.api('post', `/v1/consumers/${name}/ack`).send({ cursor } as object)
   /** Sends a command that changes nothing at the vendor and writes two events: a request and its rejection. */
-  const twoEvents = (roomId: string) => stepsIn(world).giveTo(roomId, 'bob').expect(404)
-  const lastCursor = async () => (await world.api('get', '/v1/events?after=now')).body.cursor as string
+  const recordTwoEvents = (roomId: string) => stepsIn(world).giveTo(roomId, 'bob').expect(404)
+  const getLastCursor = async () => (await world.api('get', '/v1/events?after=now')).body.cursor as string
   const problem = (type: string) => ({ type: `/problems/${type}` })
 
   it('returns the same events until they are acknowledged, and then the next ones', async () => {
-    const made = await put('depot', { from: 'now' }).expect(201)
-    expect(made.headers['location']).toBe('/v1/consumers/depot')
-    expect(made.body).toMatchObject({ name: 'depot', from: 'now', types: null, createdBy: { kind: 'apiKey', id: 'all' }, lag: 0 })
-    expect(made.body.oldestWaiting).toBeNull()
-    await twoEvents('consumed-1')
-    await twoEvents('consumed-2')
+    const created = await put('depot', { from: 'now' }).expect(201)
+    expect(created.headers['location']).toBe('/v1/consumers/depot')
+    expect(created.body).toMatchObject({ name: 'depot', from: 'now', types: null, createdBy: { kind: 'apiKey', id: 'all' }, lag: 0 })
+    expect(created.body.oldestWaiting).toBeNull()
+    await recordTwoEvents('consumed-1')
+    await recordTwoEvents('consumed-2')
 
-    const first = await readSome('depot', 3, 'limit=3')
-    expect(typesOf(first.events)).toEqual(['OwnerChangeRequested', 'RequestRejected', 'OwnerChangeRequested'])
+    const first = await readAtLeast('depot', 3, 'limit=3')
+    expect(getTypes(first.events)).toEqual(['OwnerChangeRequested', 'RequestRejected', 'OwnerChangeRequested'])
     expect((await read('depot', 'limit=3')).body).toEqual(first)
     expect((await find('depot')).body).toMatchObject({
-      position: made.body.position,
+      position: created.body.position,
       delivered: first.cursor,
       lag: 4,
       oldestWaiting: first.events[0]!.recordedtime,
@@ -57,7 +57,7 @@ describe('the API for named consumers', () => {
       position: first.events[1]!.cursor,
       delivered: first.cursor,
     })
-    const second = await readSome('depot', 2)
+    const second = await readAtLeast('depot', 2)
     expect(second.events.map(({ subject }) => subject)).toEqual(['consumed-2', 'consumed-2'])
     await ack('depot', second.cursor).expect(200)
     await ack('depot', second.cursor).expect(200)
@@ -66,12 +66,12 @@ describe('the API for named consumers', () => {
   })
 
   it('returns only the selected event types, and lets an acknowledgment move the cursor past filtered-out events', async () => {
-    const before = await lastCursor()
+    const before = await getLastCursor()
     await put('rejections', { from: before, types: ['RequestRejected', 'RoomCreated', 'RequestRejected'] }).expect(201)
-    await twoEvents('consumed-3')
-    await twoEvents('consumed-3')
-    const { events } = await readSome('rejections', 2)
-    expect(typesOf(events)).toEqual(['RequestRejected', 'RequestRejected'])
+    await recordTwoEvents('consumed-3')
+    await recordTwoEvents('consumed-3')
+    const { events } = await readAtLeast('rejections', 2)
+    expect(getTypes(events)).toEqual(['RequestRejected', 'RequestRejected'])
     expect((await find('rejections')).body).toMatchObject({ lag: 2, types: ['RequestRejected', 'RoomCreated'] })
     await ack('rejections', events[0]!.cursor).expect(200)
     expect((await find('rejections')).body).toMatchObject({ lag: 1, oldestWaiting: events[1]!.recordedtime })
@@ -86,28 +86,28 @@ describe('the API for named consumers', () => {
 
   it('responds to a long poll as soon as there is an event', async () => {
     await put('patient', { from: 'now' }).expect(201)
-    const waiting = read('patient', 'wait=20').then(({ body }) => body)
-    await twoEvents('consumed-4')
-    expect((await waiting).events.length).toBeGreaterThan(0)
-    await ack('patient', (await waiting).cursor).expect(200)
+    const longPoll = read('patient', 'wait=20').then(({ body }) => body)
+    await recordTwoEvents('consumed-4')
+    expect((await longPoll).events.length).toBeGreaterThan(0)
+    await ack('patient', (await longPoll).cursor).expect(200)
   })
 
   it('delivers all events to two readers that share a consumer, and rejects a stale acknowledgment', async () => {
     await put('shared', { from: 'now' }).expect(201)
-    await twoEvents('consumed-5')
-    await readSome('shared', 2)
-    const [one, other] = await Promise.all([read('shared', 'limit=1'), read('shared', 'limit=2')])
-    expect(idsOf(other.body.events)[0]).toBe(idsOf(one.body.events)[0])
-    await ack('shared', other.body.cursor).expect(200)
-    expect((await ack('shared', one.body.cursor).expect(409)).body).toMatchObject(problem('ack-backwards'))
+    await recordTwoEvents('consumed-5')
+    await readAtLeast('shared', 2)
+    const [shortPage, longPage] = await Promise.all([read('shared', 'limit=1'), read('shared', 'limit=2')])
+    expect(getIds(longPage.body.events)[0]).toBe(getIds(shortPage.body.events)[0])
+    await ack('shared', longPage.body.cursor).expect(200)
+    expect((await ack('shared', shortPage.body.cursor).expect(409)).body).toMatchObject(problem('ack-backwards'))
   })
 
   it('redelivers unacknowledged events after a restart, and keeps the start position of a consumer registered with from=now', async () => {
     await put('restarted', { from: 'now' }).expect(201)
-    await twoEvents('consumed-6')
+    await recordTwoEvents('consumed-6')
     await world.restart()
-    const page = await readSome('restarted', 2, 'limit=2')
-    expect(typesOf(page.events)).toEqual(['OwnerChangeRequested', 'RequestRejected'])
+    const page = await readAtLeast('restarted', 2, 'limit=2')
+    expect(getTypes(page.events)).toEqual(['OwnerChangeRequested', 'RequestRejected'])
     const before = (await find('restarted')).body
     await world.restart()
     expect((await find('restarted')).body).toEqual(before)
@@ -120,57 +120,57 @@ describe('the API for named consumers', () => {
   it('accepts a repeated registration only if the settings are the same, even for concurrent requests', async () => {
     await put('settings', { from: 'start', types: ['RoomCreated', 'OwnerChanged'] }).expect(201)
     await put('settings', { from: 'start', types: ['OwnerChanged', 'RoomCreated'] }).expect(200)
-    for (const other of [
+    for (const otherSettings of [
       { from: 'now', types: ['RoomCreated', 'OwnerChanged'] },
       { from: 'start' },
       { from: 'start', types: ['RoomCreated'] },
     ]) {
-      expect((await put('settings', other).expect(409)).body).toMatchObject(problem('consumer-exists'))
+      expect((await put('settings', otherSettings).expect(409)).body).toMatchObject(problem('consumer-exists'))
     }
 
-    const raced = await Promise.all(['start', 'now', 'start', 'now'].map((from) => put('raced', { from })))
+    const responses = await Promise.all(['start', 'now', 'start', 'now'].map((from) => put('raced', { from })))
     const winner = (await find('raced')).body.from
     const expected = ['start', 'now', 'start', 'now'].map((from) => (from === winner ? [200, 201] : [409]))
-    raced.forEach(({ status }, index) => expect(expected[index]).toContain(status))
-    expect(raced.filter(({ status }) => status === 201)).toHaveLength(1)
+    responses.forEach(({ status }, index) => expect(expected[index]).toContain(status))
+    expect(responses.filter(({ status }) => status === 201)).toHaveLength(1)
   })
 
   it('does not carry state over from a deleted consumer to a new one with the same name', async () => {
     await put('renewed', { from: 'start' }).expect(201)
     await ack('renewed', (await read('renewed', 'limit=2')).body.cursor).expect(200)
     await world.api('delete', '/v1/consumers/renewed').expect(204)
-    for (const answer of [
+    for (const response of [
       await find('renewed'),
       await read('renewed'),
       await ack('renewed', 'start'),
       await world.api('delete', '/v1/consumers/renewed'),
     ]) {
-      expect([answer.status, answer.body.type]).toEqual([404, '/problems/not-found'])
+      expect([response.status, response.body.type]).toEqual([404, '/problems/not-found'])
     }
     await put('renewed', { from: 'start' }).expect(201)
     expect((await find('renewed')).body).toMatchObject({ position: 'start', delivered: 'start' })
-    const all = (await world.api('get', '/v1/events?limit=2')).body.events
-    expect((await ack('renewed', all[0].cursor).expect(409)).body).toMatchObject(problem('ack-beyond-delivery'))
-    expect((await read('renewed', 'limit=2')).body.events).toEqual(all)
+    const firstEvents = (await world.api('get', '/v1/events?limit=2')).body.events
+    expect((await ack('renewed', firstEvents[0].cursor).expect(409)).body).toMatchObject(problem('ack-beyond-delivery'))
+    expect((await read('renewed', 'limit=2')).body.events).toEqual(firstEvents)
   })
 
   it('lists consumers by name with paging, and reports their lag in the metrics', async () => {
     for (const name of ['z.last', 'A-first', '_', '7']) {
       await put(name, { from: 'now' }).expect(201)
     }
-    await twoEvents('consumed-7')
+    await recordTwoEvents('consumed-7')
     const { items } = (await world.api('get', '/v1/consumers?limit=500')).body
     const names = items.map(({ name }: { name: string }) => name)
     expect(names).toEqual(expect.arrayContaining(['z.last', 'A-first', '_', '7', 'depot']))
     expect(names).toEqual(names.toSorted())
     expect(items.find(({ name }: { name: string }) => name === '7')).toEqual((await find('7')).body)
-    const paged: string[] = []
+    const pagedNames: string[] = []
     for (let cursor: string | null = ''; cursor !== null;) {
       const { body } = await world.api('get', `/v1/consumers?limit=3${cursor && `&cursor=${cursor}`}`)
-      paged.push(...body.items.map(({ name }: { name: string }) => name))
+      pagedNames.push(...body.items.map(({ name }: { name: string }) => name))
       cursor = body.nextCursor
     }
-    expect(paged).toEqual(names)
+    expect(pagedNames).toEqual(names)
     const metrics = await eventually(
       async () => (await world.anonymous.get('/metrics')).text,
       (text) => text.includes('room_ledger_consumer_lag{consumer="7"} 2'),
@@ -179,7 +179,7 @@ describe('the API for named consumers', () => {
   })
 
   it('does not publish consumer registrations or acknowledgments to the feed, and does not count them as lag', async () => {
-    const before = await lastCursor()
+    const before = await getLastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)
     expect((await world.api('get', `/v1/events?after=${before}`)).body).toEqual({ events: [], cursor: before })
@@ -193,12 +193,12 @@ describe('the API for named consumers', () => {
   })
 
   describe('when validating a request', () => {
-    const unheld = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
-    const foreign = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
+    const getCursorBeyondEnd = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
+    const getForeignCursor = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     let cursor: string
     beforeAll(async () => {
-      await twoEvents('consumed-8')
-      cursor = await lastCursor()
+      await recordTwoEvents('consumed-8')
+      cursor = await getLastCursor()
       await put('refusing', { from: 'start' }).expect(201)
     })
 
@@ -215,15 +215,15 @@ describe('the API for named consumers', () => {
       ['types as a string', { from: 'start', types: 'OwnerChanged' }, 'types'],
       ['types set to null', { from: 'start', types: null }, 'types'],
     ])('rejects a registration with %s and names the field', async (_, body, field) => {
-      const answer = await put('refused', body as object)
-      expect([answer.status, answer.body.type, Object.keys(answer.body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
+      const response = await put('refused', body as object)
+      expect([response.status, response.body.type, Object.keys(response.body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
       await find('refused').expect(404)
     })
 
     it.each(['a'.repeat(65), 'with%20blank', 'sl%2Fash', '%C3%A9t%C3%A9', 'line%0A'])('rejects the name %s', async (name) => {
-      for (const answer of [await put(name, { from: 'start' }), await find(name), await read(name), await ack(name, 'start')]) {
-        expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['name']])
-        expect(answer.body.detail).toContain('64')
+      for (const response of [await put(name, { from: 'start' }), await find(name), await read(name), await ack(name, 'start')]) {
+        expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['name']])
+        expect(response.body.detail).toContain('64')
       }
     })
     it('accepts a name with 64 characters', () => put('n'.repeat(64), { from: 'now' }).expect(201))
@@ -231,13 +231,13 @@ describe('the API for named consumers', () => {
     it.each(['limit=0', 'limit=501', 'limit=10000', 'limit=x', 'wait=31', 'wait=-1', 'after=start', 'types=RoomCreated'])(
       'rejects a read with %s',
       async (query) => {
-        const answer = await read('refusing', query)
-        expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, [query.split('=')[0]]])
+        const response = await read('refusing', query)
+        expect([response.status, Object.keys(response.body.errors)]).toEqual([400, [query.split('=')[0]]])
       },
     )
     it.each(['limit=0', 'cursor=nonsense', 'colour=red'])('rejects a list request with %s', async (query) => {
-      const answer = await world.api('get', `/v1/consumers?${query}`)
-      expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, [query.split('=')[0]]])
+      const response = await world.api('get', `/v1/consumers?${query}`)
+      expect([response.status, Object.keys(response.body.errors)]).toEqual([400, [query.split('=')[0]]])
     })
 
     it.each<[string, () => unknown]>([
@@ -245,30 +245,33 @@ describe('the API for named consumers', () => {
       ['null', () => null],
       ['now', () => 'now'],
       ['an invalid cursor', () => 'nonsense'],
-    ])('rejects an acknowledgment of %s and names the field', async (_, of) => {
-      const answer = await ack('refusing', of())
-      expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['cursor']])
+    ])('rejects an acknowledgment of %s and names the field', async (_, getCursor) => {
+      const response = await ack('refusing', getCursor())
+      expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['cursor']])
     })
 
     it.each<[string, () => string, string]>([
-      ['a cursor from another ledger', foreign, 'cursor-of-another-ledger'],
-      ['a cursor beyond the end', unheld, 'cursor-not-in-ledger'],
-    ])('returns 409 for %s, whether used as a start position or in an acknowledgment', async (_, of, type) => {
-      expect((await put('refused', { from: of() }).expect(409)).body).toMatchObject({
+      ['a cursor from another ledger', getForeignCursor, 'cursor-of-another-ledger'],
+      ['a cursor beyond the end', getCursorBeyondEnd, 'cursor-not-in-ledger'],
+    ])('returns 409 for %s, whether used as a start position or in an acknowledgment', async (_, getCursor, type) => {
+      expect((await put('refused', { from: getCursor() }).expect(409)).body).toMatchObject({
         ...problem(type),
         errors: { from: [expect.any(String)] },
       })
-      expect((await ack('refusing', of()).expect(409)).body).toMatchObject({ ...problem(type), errors: { cursor: [expect.any(String)] } })
+      expect((await ack('refusing', getCursor()).expect(409)).body).toMatchObject({
+        ...problem(type),
+        errors: { cursor: [expect.any(String)] },
+      })
     })
 
     it('returns 409 when an undelivered event is acknowledged, and accepts the acknowledgment after delivery', async () => {
       await put('eager', { from: 'now' }).expect(201)
-      await twoEvents('consumed-9')
-      const last = await lastCursor()
+      await recordTwoEvents('consumed-9')
+      const last = await getLastCursor()
       expect((await ack('eager', last).expect(409)).body).toMatchObject(problem('ack-beyond-delivery'))
       await read('eager', 'limit=1').expect(200)
       await ack('eager', last).expect(409)
-      await readSome('eager', 2)
+      await readAtLeast('eager', 2)
       await ack('eager', last).expect(200)
     })
 

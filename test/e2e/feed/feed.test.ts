@@ -10,24 +10,24 @@ beforeAll(async () => {
 })
 afterAll(() => world.close())
 
-const time = Date.now() - 3_600_000
-const change = (roomId: string, n: number) =>
+const baseTime = Date.now() - 3_600_000
+const changeOwner = (roomId: string, n: number) =>
   world
     .callback({
       CallbackCommand: 'Live.CallbackAfterChangeOwner',
-      EventTime: time + n,
+      EventTime: baseTime + n,
       RoomId: roomId,
       Operator_Account: 'anna',
       CurrentOwner_Account: `owner-${n}`,
     })
     .expect(200)
-const now = async (): Promise<string> => (await world.api('get', '/v1/events?after=now').expect(200)).body.cursor
+const getLastCursor = async (): Promise<string> => (await world.api('get', '/v1/events?after=now').expect(200)).body.cursor
 const get = (query: string) => world.api('get', `/v1/events?${query}`)
-const owners = (events: readonly { data: { to?: string } }[]): (string | undefined)[] => events.map(({ data }) => data.to)
+const getOwners = (events: readonly { data: { to?: string } }[]): (string | undefined)[] => events.map(({ data }) => data.to)
 
 describe('polling the feed', () => {
   it('returns a request and its outcome in the order they were stored, with a cursor for the next page', async () => {
-    const cursor = await now()
+    const cursor = await getLastCursor()
     await world.api('put', '/v1/rooms/feed-paged/owner').send({ newOwner: 'bob' })
     const { body } = await get(`after=${cursor}&roomId=feed-paged`)
     expect(body.events.map(({ type }: { type: string }) => type)).toEqual([
@@ -39,57 +39,57 @@ describe('polling the feed', () => {
   })
 
   it('pages through out-of-order events in the order they were stored, even after a restart', async () => {
-    const cursor = await now()
+    const cursor = await getLastCursor()
     for (const n of [3, 1, 2, 0, 4]) {
-      await change('feed-pages', n)
+      await changeOwner('feed-pages', n)
     }
     const first = (await get(`after=${cursor}&limit=2`)).body
     await world.restart()
     const second = (await get(`after=${first.cursor}&limit=2`)).body
     const third = (await get(`after=${second.cursor}&limit=2`)).body
-    expect(owners([...first.events, ...second.events, ...third.events])).toEqual([3, 1, 2, 0, 4].map((n) => `owner-${n}`))
+    expect(getOwners([...first.events, ...second.events, ...third.events])).toEqual([3, 1, 2, 0, 4].map((n) => `owner-${n}`))
     expect(first.events[1].revision).toBe(1)
   })
 
   it("returns a client's own write immediately, even if the live subscription is behind", async () => {
-    await get(`after=${await now()}&wait=1&roomId=feed-nobody`)
+    await get(`after=${await getLastCursor()}&wait=1&roomId=feed-nobody`)
     for (let n = 0; n < 20; n += 1) {
-      const cursor = await now()
-      await change('feed-just-written', n)
-      expect(owners((await get(`after=${cursor}&roomId=feed-just-written`)).body.events)).toEqual([`owner-${n}`])
+      const cursor = await getLastCursor()
+      await changeOwner('feed-just-written', n)
+      expect(getOwners((await get(`after=${cursor}&roomId=feed-just-written`)).body.events)).toEqual([`owner-${n}`])
     }
   })
 
   it('filters by type and room, and advances the cursor past other events', async () => {
-    const cursor = await now()
-    await change('feed-types', 1)
+    const cursor = await getLastCursor()
+    await changeOwner('feed-types', 1)
     await world.api('put', '/v1/rooms/feed-types/owner').send({ newOwner: 'bob' })
-    await change('feed-types-other', 2)
+    await changeOwner('feed-types-other', 2)
     const { body } = await get(`after=${cursor}&types=OwnerChanged,RoomCreated&roomId=feed-types`)
-    expect(owners(body.events)).toEqual(['owner-1'])
+    expect(getOwners(body.events)).toEqual(['owner-1'])
     // On EventStoreDB, the service learns about the new end of the log with a short delay.
     await vi.waitFor(async () => {
-      const none = (await get(`after=${cursor}&roomId=feed-types-nobody`)).body
-      expect(none.events).toEqual([])
-      expect((await get(`after=${none.cursor}&roomId=feed-types`)).body.events).not.toContainEqual(body.events[0])
+      const emptyPage = (await get(`after=${cursor}&roomId=feed-types-nobody`)).body
+      expect(emptyPage.events).toEqual([])
+      expect((await get(`after=${emptyPage.cursor}&roomId=feed-types`)).body.events).not.toContainEqual(body.events[0])
     }, 60_000)
   })
 
   it('responds to a long poll with the next event, or with an empty page when the wait ends', async () => {
-    const cursor = await now()
-    const waiting = get(`after=${cursor}&wait=30&roomId=feed-wait`).then(({ body }) => body)
-    await change('feed-wait-other', 1)
-    await change('feed-wait', 2)
-    expect(owners((await waiting).events)).toEqual(['owner-2'])
-    expect((await get(`after=${await now()}&wait=1&roomId=feed-wait`)).body.events).toEqual([])
+    const cursor = await getLastCursor()
+    const longPoll = get(`after=${cursor}&wait=30&roomId=feed-wait`).then(({ body }) => body)
+    await changeOwner('feed-wait-other', 1)
+    await changeOwner('feed-wait', 2)
+    expect(getOwners((await longPoll).events)).toEqual(['owner-2'])
+    expect((await get(`after=${await getLastCursor()}&wait=1&roomId=feed-wait`)).body.events).toEqual([])
   })
 
   it('responds to a waiting long poll when the service stops', async () => {
-    const waiting = get(`after=${await now()}&wait=30&roomId=feed-nobody`).then(({ status }) => status)
-    // A later request has had its response, so the long poll must be waiting by now.
-    await now()
+    const longPoll = get(`after=${await getLastCursor()}&wait=30&roomId=feed-nobody`).then(({ status }) => status)
+    // Once a later request has completed, the long poll must have reached the service.
+    await getLastCursor()
     await world.restart()
-    expect(await waiting).toBe(200)
+    expect(await longPoll).toBe(200)
   })
 
   it.each([
@@ -111,91 +111,95 @@ describe('polling the feed', () => {
   })
 
   it('returns distinct 409 errors for a cursor from another ledger and a cursor to a missing event', async () => {
-    await change('feed-cursors', 1)
-    const { roomId, recordedAt } = decodeFeedCursor(await now())!
-    const foreign = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
-    const foreignBefore = Buffer.from(`00000000000000000@${roomId}`).toString('base64url')
-    const beyond = encryptCursor(`${recordedAt}.900000@${roomId}`)
-    for (const cursor of [foreign, foreignBefore]) {
+    await changeOwner('feed-cursors', 1)
+    const { roomId, recordedAt } = decodeFeedCursor(await getLastCursor())!
+    const foreignCursor = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
+    const legacyForeignCursor = Buffer.from(`00000000000000000@${roomId}`).toString('base64url')
+    const cursorBeyondEnd = encryptCursor(`${recordedAt}.900000@${roomId}`)
+    for (const cursor of [foreignCursor, legacyForeignCursor]) {
       expect(await get(`after=${cursor}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-of-another-ledger' } })
     }
-    expect(await get(`after=${beyond}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-not-in-ledger' } })
+    expect(await get(`after=${cursorBeyondEnd}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-not-in-ledger' } })
   })
 })
 
 describe('streaming the feed', () => {
-  const headers = () => ({ Authorization: `Bearer ${world.secret}` })
+  const getHeaders = () => ({ Authorization: `Bearer ${world.secret}` })
   const open = (query: string, messages: SseMessage[], lastEventId?: string) =>
-    openSse(`${world.url}/v1/events/stream?${query}`, { headers: headers(), lastEventId, onMessage: (message) => messages.push(message) })
-  const told = (messages: readonly SseMessage[]) => owners(messages.map(({ data }) => JSON.parse(data)))
+    openSse(`${world.url}/v1/events/stream?${query}`, {
+      headers: getHeaders(),
+      lastEventId,
+      onMessage: (message) => messages.push(message),
+    })
+  const parseOwners = (messages: readonly SseMessage[]) => getOwners(messages.map(({ data }) => JSON.parse(data)))
 
   it('sends past and new events, each with its cursor and type', async () => {
-    const cursor = await now()
-    await change('feed-live', 1)
+    const cursor = await getLastCursor()
+    await changeOwner('feed-live', 1)
     const messages: SseMessage[] = []
-    const line = await open(`after=${cursor}&roomId=feed-live`, messages)
+    const connection = await open(`after=${cursor}&roomId=feed-live`, messages)
     await eventually(() => messages.length === 1)
-    await change('feed-live-other', 2)
-    await change('feed-live', 3)
+    await changeOwner('feed-live-other', 2)
+    await changeOwner('feed-live', 3)
     await eventually(() => messages.length === 2)
-    line.cut()
-    expect(told(messages)).toEqual(['owner-1', 'owner-3'])
+    connection.cut()
+    expect(parseOwners(messages)).toEqual(['owner-1', 'owner-3'])
     expect(messages[0]).toMatchObject({ id: JSON.parse(messages[0]!.data).cursor, event: 'room-ledger.OwnerChanged' })
     expect((await get(`after=${messages[0]!.id}&roomId=feed-live`)).body.events).toEqual([JSON.parse(messages[1]!.data)])
   })
 
   it('resumes after Last-Event-ID, regardless of the after parameter', async () => {
-    const cursor = await now()
+    const cursor = await getLastCursor()
     for (const n of [1, 2, 3]) {
-      await change('feed-resumed', n)
+      await changeOwner('feed-resumed', n)
     }
     const before: SseMessage[] = []
-    const line = await open(`after=${cursor}`, before)
+    const connection = await open(`after=${cursor}`, before)
     await eventually(() => before.length === 3)
-    line.cut()
+    connection.cut()
     const after: SseMessage[] = []
     await world.restart()
-    await change('feed-resumed', 4)
-    const again = await open(`after=start`, after, before[1]!.id)
+    await changeOwner('feed-resumed', 4)
+    const resumedConnection = await open(`after=start`, after, before[1]!.id)
     await eventually(() => after.length === 2)
-    again.cut()
-    expect(told(after)).toEqual(['owner-3', 'owner-4'])
+    resumedConnection.cut()
+    expect(parseOwners(after)).toEqual(['owner-3', 'owner-4'])
   })
 
   it('ends all streams at shutdown without waiting for the subscribers', async () => {
-    const lines = await Promise.all(Array.from({ length: 20 }, () => open('after=now', [])))
-    const began = performance.now()
+    const connections = await Promise.all(Array.from({ length: 20 }, () => open('after=now', [])))
+    const startedAt = performance.now()
     await world.restart()
-    await Promise.all(lines.map(({ ended }) => ended))
-    expect(performance.now() - began).toBeLessThan(8_000)
+    await Promise.all(connections.map(({ ended }) => ended))
+    expect(performance.now() - startedAt).toBeLessThan(8_000)
   })
 
   it('returns an error instead of opening a stream when the cursor or filter is invalid', async () => {
-    const refused = (query: string, lastEventId?: string) =>
+    const getRejection = (query: string, lastEventId?: string) =>
       open(query, [], lastEventId).then(
         () => undefined,
         (error: SseRejectedError) => [error.status, Object.keys(JSON.parse(error.body).errors)],
       )
-    expect(await refused('after=yesterday')).toEqual([400, ['after']])
-    expect(await refused('', 'yesterday')).toEqual([400, ['Last-Event-ID']])
-    expect(await refused('types=OwnerSwapped')).toEqual([400, ['types']])
-    expect(await refused('limit=5')).toEqual([400, ['limit']])
-    expect(await refused('wait=5')).toEqual([400, ['wait']])
+    expect(await getRejection('after=yesterday')).toEqual([400, ['after']])
+    expect(await getRejection('', 'yesterday')).toEqual([400, ['Last-Event-ID']])
+    expect(await getRejection('types=OwnerSwapped')).toEqual([400, ['types']])
+    expect(await getRejection('limit=5')).toEqual([400, ['limit']])
+    expect(await getRejection('wait=5')).toEqual([400, ['wait']])
   })
 
-  it('lets a page on an allowed origin read the stream', async () => {
+  it('lets a web page on an allowed CORS origin read the stream', async () => {
     await world.restart({ CORS_ORIGINS: 'https://dashboard.example.org' })
-    const gone = new AbortController()
-    const answer = await fetch(`${world.url}/v1/events/stream?after=now`, {
-      headers: { ...headers(), Origin: 'https://dashboard.example.org' },
-      signal: gone.signal,
+    const abortController = new AbortController()
+    const response = await fetch(`${world.url}/v1/events/stream?after=now`, {
+      headers: { ...getHeaders(), Origin: 'https://dashboard.example.org' },
+      signal: abortController.signal,
     })
-    expect(Object.fromEntries(answer.headers)).toMatchObject({
+    expect(Object.fromEntries(response.headers)).toMatchObject({
       'access-control-allow-origin': 'https://dashboard.example.org',
       'content-type': 'text/event-stream; charset=utf-8',
       'cache-control': 'no-store, no-transform',
       'x-content-type-options': 'nosniff',
     })
-    gone.abort()
+    abortController.abort()
   })
 })

@@ -15,7 +15,7 @@ const start = daysAgo(1)
 const onAirTypes = 'types=SeatsChanged,PresenceChanged'
 
 /** Returns the callbacks of one broadcast. The co-host's member callback arrives before the seat callback, so it must be buffered. */
-const broadcast = (roomId: string, host: string, coHost: string, from: number) => [
+const buildBroadcast = (roomId: string, host: string, coHost: string, from: number) => [
   createBody(roomId, host, from),
   memberBody(roomId, 'Leave', [coHost, 'viewer'], from + 180_000),
   seatsBody(roomId, { 0: host, 1: coHost }, from + 60_000),
@@ -46,7 +46,7 @@ describe('a ledger with on-air events', () => {
 
   it('erases a co-host and a host, and does not restore them when their callbacks are imported again', async () => {
     world = await createWorld(settings)
-    const bodies = broadcast('live_xyzzy', 'xyzzy', 'plugh', start)
+    const bodies = buildBroadcast('live_xyzzy', 'xyzzy', 'plugh', start)
     await sendCallbacks(world, ...bodies)
     const { cursor } = (await world.api('get', `/v1/events?limit=1&${onAirTypes}`)).body
 
@@ -67,7 +67,7 @@ describe('a ledger with on-air events', () => {
 
   it('counts each room once in an erasure, including a room in which the account was only a co-host', async () => {
     world = await createWorld(settings)
-    await sendCallbacks(world, ...broadcast('live_plugh', 'plugh', 'ben', start), ...broadcast('show', 'anna', 'plugh', start))
+    await sendCallbacks(world, ...buildBroadcast('live_plugh', 'plugh', 'ben', start), ...buildBroadcast('show', 'anna', 'plugh', start))
 
     const dryRun = await world.api('post', '/v1/erasures?dryRun=true').send({ account: 'plugh', reason: 'Requested' }).expect(200)
     await erase('plugh')
@@ -78,7 +78,7 @@ describe('a ledger with on-air events', () => {
 
   it('discards buffered member callbacks about an account when that account is erased', async () => {
     world = await createWorld(settings)
-    await sendCallbacks(world, ...broadcast('earlier', 'anna', 'plugh', start))
+    await sendCallbacks(world, ...buildBroadcast('earlier', 'anna', 'plugh', start))
     await sendCallbacks(world, memberBody('show', 'Leave', ['plugh'], start))
 
     await erase('plugh')
@@ -89,8 +89,13 @@ describe('a ledger with on-air events', () => {
 
   it('purges the on-air events of expired rooms, and with RETENTION_SCOPE=all also purges those of expired broadcasts and unknown rooms', async () => {
     world = await createWorld(settings)
-    const oldLife = broadcast('reused', 'anna', 'plugh', daysAgo(90))
-    await sendCallbacks(world, ...broadcast('gone', 'anna', 'xyzzy', daysAgo(90)), ...oldLife, ...broadcast('reused', 'anna', 'ben', start))
+    const oldLife = buildBroadcast('reused', 'anna', 'plugh', daysAgo(90))
+    await sendCallbacks(
+      world,
+      ...buildBroadcast('gone', 'anna', 'xyzzy', daysAgo(90)),
+      ...oldLife,
+      ...buildBroadcast('reused', 'anna', 'ben', start),
+    )
     await sendCallbacks(world, seatsBody('never-created', { 0: 'plugh' }, daysAgo(90)))
 
     await world.restart({ RETENTION_DAYS: '30' })
@@ -110,7 +115,7 @@ describe('a ledger with on-air events', () => {
 
   it('imports the events from a file while the service is stopped, and keeps them when migrating to another store', async () => {
     world = await createWorld(settings)
-    const bodies = broadcast('show', 'anna', 'ben', start)
+    const bodies = buildBroadcast('show', 'anna', 'ben', start)
     const file = join(world.folder, 'callbacks.ndjson')
     await writeFile(file, toLines(bodies).join('\n'))
     const env = { ...settingsFor(world.folder, world.sandbox.url), ...world.store.env, ...settings }

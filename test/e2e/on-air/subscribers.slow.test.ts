@@ -9,7 +9,7 @@ const minute = (minutes: number): number => start + minutes * 60_000
 const types = ['RoomCreated', 'SeatsChanged', 'PresenceChanged', 'RoomDestroyed']
 const typesInOrder = ['RoomCreated', 'SeatsChanged', 'SeatsChanged', 'PresenceChanged', 'RoomDestroyed']
 
-const broadcastIn = (roomId: string) => [
+const buildBroadcast = (roomId: string) => [
   createBody(roomId, 'anna', minute(0)),
   seatsBody(roomId, { 0: 'anna' }, minute(1)),
   seatsBody(roomId, { 1: 'ben' }, minute(2)),
@@ -43,7 +43,7 @@ describe('event delivery with on-air recording enabled', () => {
       DELIVERY_ALLOW: '127.0.0.1',
       LIVE_CALLBACK_FORWARD_URL: `${receiver.url}/forward`,
     })
-    await sendCallbacks(world, ...broadcastIn('show'))
+    await sendCallbacks(world, ...buildBroadcast('show'))
   })
   afterAll(async () => {
     await world.close()
@@ -103,13 +103,13 @@ describe('event delivery with on-air recording enabled', () => {
 
   it("forwards a room's lifecycle and seat callbacks in order, even if one of them fails at first", async () => {
     rejectedText = '"Index":0'
-    await sendCallbacks(world, ...broadcastIn('forwarded'))
+    await sendCallbacks(world, ...buildBroadcast('forwarded'))
     await eventually(async () => (await get('/v1/forwards')).items[0].waiting.length === 1)
     rejectedText = undefined
 
     const listStored = () => listAccepted('/forward', 'forwarded').filter((body) => !body.MemberList)
     await eventually(() => listStored().length === 4)
-    expect(listStored()).toEqual(broadcastIn('forwarded').filter((body) => !('MemberList' in body)))
+    expect(listStored()).toEqual(buildBroadcast('forwarded').filter((body) => !('MemberList' in body)))
   })
 
   it("holds back a room's later events when a webhook rejects an on-air event, and resumes in order once that event is skipped", async () => {

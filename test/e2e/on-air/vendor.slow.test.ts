@@ -24,8 +24,7 @@ describe('on-air recording', () => {
     await steps.faults({ callbacks: { drop: 1 } })
     await steps.act('leaveSeat', roomId, { account: 'ben' })
   }
-  const findPeriodOfBen = async (roomId: string) =>
-    (await readPeriods(roomId)).find(({ account }: { account: string }) => account === 'ben')
+  const findBensPeriod = async (roomId: string) => (await readPeriods(roomId)).find(({ account }: { account: string }) => account === 'ben')
 
   beforeAll(async () => {
     world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
@@ -44,7 +43,7 @@ describe('on-air recording', () => {
 
     expect(changed.body.reconciliation).toMatchObject({ outcome: 'changed', seats: 'changed' })
     expect(changed.headers['etag']).toBe(headers['etag'])
-    const period = await findPeriodOfBen('checked')
+    const period = await findBensPeriod('checked')
     expect(period).toMatchObject({ until: null, endedBy: 'reconciliation' })
     expect(period.untilWithin.after >= beforeLastCheck).toBe(true)
     expect((await world.store.events('onAir-checked')).at(-1)).toMatchObject({
@@ -60,7 +59,7 @@ describe('on-air recording', () => {
 
     await world.restart({ RECONCILE_RATE: '20' })
 
-    await eventually(async () => (await findPeriodOfBen('scanned')).endedBy === 'reconciliation')
+    await eventually(async () => (await findBensPeriod('scanned')).endedBy === 'reconciliation')
   })
 
   it('makes the doctor and connect commands require the seat and member callbacks only if recording is enabled', async () => {

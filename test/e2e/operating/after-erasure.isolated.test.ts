@@ -6,13 +6,13 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 describe('the running service after an erasure', () => {
   let world: World
   let backend: Awaited<ReturnType<typeof startReceiver>>
-  let at = Date.now() - 3_600_000
-  const newName = (): string => `xyzzy${randomBytes(4).toString('hex')}`
-  const callback = (command: string, body: object) =>
-    world.callback({ CallbackCommand: `Live.Callback${command}`, EventTime: (at += 1_000), ...body }).expect(200)
+  let eventTime = Date.now() - 3_600_000
+  const createUniqueName = (): string => `xyzzy${randomBytes(4).toString('hex')}`
+  const sendCallback = (command: string, body: object) =>
+    world.callback({ CallbackCommand: `Live.Callback${command}`, EventTime: (eventTime += 1_000), ...body }).expect(200)
   const recordLife = async (roomId: string, owner: string): Promise<void> => {
-    await callback('AfterCreateRoom', { RoomInfo: { RoomId: roomId, Owner_Account: owner }, Operator_Account: owner })
-    await callback('AfterDestroyRoom', { RoomId: roomId, EventType: 'DestroyByUser', Operator_Account: owner })
+    await sendCallback('AfterCreateRoom', { RoomInfo: { RoomId: roomId, Owner_Account: owner }, Operator_Account: owner })
+    await sendCallback('AfterDestroyRoom', { RoomId: roomId, EventType: 'DestroyByUser', Operator_Account: owner })
   }
   const erase = (account: string) => world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
@@ -27,7 +27,7 @@ describe('the running service after an erasure', () => {
   })
 
   it("serves only the new room's history and owners when the ID of an erased room is reused", async () => {
-    const account = newName()
+    const account = createUniqueName()
     const roomId = `live_${account}`
     await recordLife(roomId, account)
     await Promise.all([get(`/v1/rooms/${roomId}/history`), get(`/v1/rooms/${roomId}/owners`)])
@@ -38,7 +38,7 @@ describe('the running service after an erasure', () => {
   })
 
   it("keeps delivering to a single-room webhook after the erasure changes the room's ID", async () => {
-    const account = newName()
+    const account = createUniqueName()
     const receiver = await startReceiver()
     await recordLife(`live_${account}`, account)
     await world
@@ -53,15 +53,15 @@ describe('the running service after an erasure', () => {
   })
 
   it('forwards each new callback exactly once', async () => {
-    const account = newName()
+    const account = createUniqueName()
     await recordLife(`live_${account}`, account)
     await erase(account)
-    const roomIds = Array.from({ length: 10 }, newName)
-    const deliveriesOf = (roomId: string): number => backend.deliveries.filter(({ body }) => body.includes(roomId)).length
+    const roomIds = Array.from({ length: 10 }, createUniqueName)
+    const countDeliveries = (roomId: string): number => backend.deliveries.filter(({ body }) => body.includes(roomId)).length
     for (const roomId of roomIds) {
       await recordLife(roomId, 'ben')
-      await eventually(() => deliveriesOf(roomId) >= 2)
+      await eventually(() => countDeliveries(roomId) >= 2)
     }
-    expect(roomIds.map(deliveriesOf)).toEqual(roomIds.map(() => 2))
+    expect(roomIds.map(countDeliveries)).toEqual(roomIds.map(() => 2))
   })
 })

@@ -10,7 +10,7 @@ const noRetries = { initialMs: 3_600_000 }
 
 describe('an erasure interrupted by a store failure', () => {
   /** Puts the account into a room ID, a shared room, a request with an Idempotency-Key, the access log, and the progress of a webhook. */
-  const fill = async ({ account, unique, recordFact, recordLife, append }: Fixture) => {
+  const seedAccountData = async ({ account, unique, recordFact, recordLife, append }: Fixture) => {
     const createdId = await recordLife(`live_${account}`, account)
     const sharedId = `shared${unique}`
     await recordFact(sharedId, 'RoomCreated', { owner: account, info: {} })
@@ -24,17 +24,21 @@ describe('an erasure interrupted by a store failure', () => {
     await append(`webhook-${unique}`, 'Progress', { attempts: [{ eventId: createdId }] })
     return { sharedId, traces: [account, createdId, requestHash] }
   }
-  const erasuresOn = (store: EventStore, { parts }: Fixture, more: Partial<Parameters<typeof createAccountErasureService>[0]> = {}) =>
+  const createErasures = (
+    store: EventStore,
+    { parts }: Fixture,
+    overrides: Partial<Parameters<typeof createAccountErasureService>[0]> = {},
+  ) =>
     createAccountErasureService({
       ...parts,
       store,
       loadCursorEncoder: async () => (event) => `${event.revision}`,
       retryPolicy: quickRetries,
-      ...more,
+      ...overrides,
     })
-  const requestOf = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
-  const listOwn = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: Fixture) =>
-    (await erasures.list()).filter(({ reason }) => reason === requestOf(fixture).reason)
+  const buildRequest = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
+  const listFixtureErasures = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: Fixture) =>
+    (await erasures.list()).filter(({ reason }) => reason === buildRequest(fixture).reason)
   const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailableError)
 
   const expectErased = async (fixture: Fixture, traces: readonly string[], count: number): Promise<void> => {
@@ -49,27 +53,27 @@ describe('an erasure interrupted by a store failure', () => {
   describe.each(['before', 'after'] as const)('%s a write takes effect', (when) => {
     it.each(['waits', 'retries at once', 'retries later'] as const)(
       'replaces the account with a single pseudonym and leaves no trace of it when the administrator %s',
-      async (operator) => {
+      async (reaction) => {
         const writes = await forEachWrite(when, async (fixture, fault) => {
-          const { traces, sharedId } = await fill(fixture)
+          const { traces, sharedId } = await seedAccountData(fixture)
           const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
-          let pauses = 0
-          const undisturbed = async (task: () => Promise<void>): Promise<void> => {
-            pauses += 1
+          let activePauses = 0
+          const withDeliveriesPaused = async (task: () => Promise<void>): Promise<void> => {
+            activePauses += 1
             await task()
-            pauses -= 1
+            activePauses -= 1
           }
           const onErased = vi.fn<(account: string) => Promise<void>>()
-          const erasures = erasuresOn(faultyStore, fixture, { withDeliveriesPaused: undisturbed, onErased })
+          const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused, onErased })
           const expectDone = async (): Promise<void> => {
-            await expect.poll(() => listOwn(erasures, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
+            await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
           }
 
-          const response = await erasures.erase(requestOf(fixture)).catch(ignoreFault)
-          if (!response && operator === 'retries later') {
+          const response = await erasures.erase(buildRequest(fixture)).catch(ignoreFault)
+          if (!response && reaction === 'retries later') {
             await expectDone()
           }
-          const finalResponse = response ?? (operator === 'waits' ? { rooms: 2 } : await erasures.erase(requestOf(fixture)))
+          const finalResponse = response ?? (reaction === 'waits' ? { rooms: 2 } : await erasures.erase(buildRequest(fixture)))
           expect(finalResponse).toMatchObject({ rooms: 2 })
           await expectDone()
 
@@ -77,7 +81,7 @@ describe('an erasure interrupted by a store failure', () => {
           expect([...fixture.forgotten.streams]).toEqual(expect.arrayContaining([`room-live_${fixture.account}`, `room-${sharedId}`]))
           expect(fixture.forgotten).toMatchObject({ isRebuilt: false, isCompacted: true })
           expect(onErased).toHaveBeenCalledWith(fixture.account, 'replace')
-          expect(pauses).toBe(0)
+          expect(activePauses).toBe(0)
           return hasFailed()
         })
         expect(writes).toBeGreaterThanOrEqual(12)
@@ -88,20 +92,20 @@ describe('an erasure interrupted by a store failure', () => {
   it('keeps running with deliveries paused until the store recovers, and also erases data written in the meantime', async () => {
     const fixture = await openFixture()
     const { account, recordFact, append } = fixture
-    const { traces, sharedId } = await fill(fixture)
+    const { traces, sharedId } = await seedAccountData(fixture)
     const { faultyStore, repair } = withWriteFault(fixture.store, { write: 3, when: 'before', isLasting: true })
     const resumed = vi.fn<() => void>()
-    const erasures = erasuresOn(faultyStore, fixture, { withDeliveriesPaused: (task) => task().then(resumed) })
-    await expect(erasures.erase(requestOf(fixture))).rejects.toThrow('injected fault')
+    const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused: (task) => task().then(resumed) })
+    await expect(erasures.erase(buildRequest(fixture))).rejects.toThrow('injected fault')
 
-    const [running] = await listOwn(erasures, fixture)
+    const [running] = await listFixtureErasures(erasures, fixture)
     expect(running).toMatchObject({ status: 'running', requestedBy: { onBehalfOf: expect.stringMatching(/^erased:\d+$/) } })
     await recordFact(sharedId, 'OwnerChanged', { from: account, to: 'carla' })
     await append('auditAccess', 'AuditAccessed', { route: '/v1/accounts/{account}', path: `/v1/accounts/${account}` })
     expect(resumed).not.toHaveBeenCalled()
 
     repair()
-    await expect.poll(() => listOwn(erasures, fixture), soon).toEqual([{ ...running, status: 'done', rooms: 2, events: 8 }])
+    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toEqual([{ ...running, status: 'done', rooms: 2, events: 8 }])
     await expectErased(fixture, traces, 8)
     expect(resumed).toHaveBeenCalledOnce()
   })
@@ -109,40 +113,40 @@ describe('an erasure interrupted by a store failure', () => {
   it('treats a room that is created again during the interruption as new data', async () => {
     const fixture = await openFixture()
     const { account, store } = fixture
-    await fill(fixture)
+    await seedAccountData(fixture)
     // The first three writes begin the erasure, rewrite the access log, and rename the room.
     const { faultyStore, repair } = withWriteFault(store, { write: 4, when: 'before', isLasting: true })
-    const erasures = erasuresOn(faultyStore, fixture)
-    await erasures.erase(requestOf(fixture)).catch(ignoreFault)
+    const erasures = createErasures(faultyStore, fixture)
+    await erasures.erase(buildRequest(fixture)).catch(ignoreFault)
     await fixture.recordLife(`live_${account}`, 'carla')
     repair()
-    await expect.poll(() => listOwn(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
+    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
     expect(await Array.fromAsync(store.readStream(`room-live_${account}`))).toMatchObject([{ data: { owner: 'carla' } }, {}])
   })
 
   it('resumes with the same pseudonym when a new process receives the same request', async () => {
     const fixture = await openFixture()
-    await fill(fixture)
+    await seedAccountData(fixture)
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
-    await erasuresOn(faultyStore, fixture, { retryPolicy: noRetries }).erase(requestOf(fixture)).catch(ignoreFault)
-    const erasures = erasuresOn(fixture.store, fixture)
-    expect(await erasures.erase(requestOf(fixture))).toMatchObject({ rooms: 2, events: 6 })
+    await createErasures(faultyStore, fixture, { retryPolicy: noRetries }).erase(buildRequest(fixture)).catch(ignoreFault)
+    const erasures = createErasures(fixture.store, fixture)
+    expect(await erasures.erase(buildRequest(fixture))).toMatchObject({ rooms: 2, events: 6 })
     await erasures.waitForCompaction()
-    expect(await listOwn(erasures, fixture)).toMatchObject([{ status: 'done' }])
+    expect(await listFixtureErasures(erasures, fixture)).toMatchObject([{ status: 'done' }])
     await expectErased(fixture, [fixture.account], 6)
     expect(fixture.forgotten.isRebuilt).toBe(true)
   })
 
   it('is taken over by another instance if the instance that started it has stopped', async () => {
     const fixture = await openFixture()
-    await fill(fixture)
+    await seedAccountData(fixture)
     // Only a store with `syncRewrites` can have other instances.
     const sharedStore = { syncRewrites: async () => -1n, ...fixture.store }
-    const survivor = erasuresOn(sharedStore, fixture, { takeoverCheckMs: 200 })
+    const survivor = createErasures(sharedStore, fixture, { takeoverCheckMs: 200 })
     await survivor.resume()
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
-    await erasuresOn(faultyStore, fixture, { retryPolicy: noRetries }).erase(requestOf(fixture)).catch(ignoreFault)
-    await expect.poll(() => listOwn(survivor, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
+    await createErasures(faultyStore, fixture, { retryPolicy: noRetries }).erase(buildRequest(fixture)).catch(ignoreFault)
+    await expect.poll(() => listFixtureErasures(survivor, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
     await expectErased(fixture, [fixture.account], 6)
   })
 
@@ -150,9 +154,9 @@ describe('an erasure interrupted by a store failure', () => {
     const fixture = await openFixture()
     await fixture.recordLife(`${fixture.unique}_erased`, 'erased')
     const { faultyStore } = withWriteFault(fixture.store, { write: 2, when: 'after' })
-    const erasures = erasuresOn(faultyStore, fixture)
-    await erasures.erase({ ...requestOf(fixture), account: 'erased', by }).catch(ignoreFault)
-    await expect.poll(() => listOwn(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
+    const erasures = createErasures(faultyStore, fixture)
+    await erasures.erase({ ...buildRequest(fixture), account: 'erased', by }).catch(ignoreFault)
+    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
     const [created] = await fixture.events()
     expect(created!.stream).toMatch(/_erased:\d+$/)
   })

@@ -13,10 +13,10 @@ let backend: Awaited<ReturnType<typeof startReceiver>>
 let hookResponse: Promise<number> = Promise.resolve(200)
 let eventTime = Date.now() - 3_600_000
 
-const callback = (command: string, body: object) =>
+const sendCallback = (command: string, body: object) =>
   world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: (eventTime += 1_000), ...body }).expect(200)
-const create = (RoomId: string, owner: string) => callback('CreateRoom', { RoomInfo: { RoomId, Owner_Account: owner } })
-const destroy = (RoomId: string) => callback('DestroyRoom', { RoomId, EventType: 'DestroyBySystem' })
+const create = (RoomId: string, owner: string) => sendCallback('CreateRoom', { RoomInfo: { RoomId, Owner_Account: owner } })
+const destroy = (RoomId: string) => sendCallback('DestroyRoom', { RoomId, EventType: 'DestroyBySystem' })
 const erase = (account: string, options: object = {}, query = '') =>
   world.api('post', `/v1/erasures${query}`).send({ account, reason: 'Requested', ...options })
 const preview = async (account: string, options?: object) => (await erase(account, options, '?dryRun=true').expect(200)).body
@@ -53,10 +53,10 @@ it("another person's active room blocks an erasure only if the erasure would cha
 })
 
 it("erasing text from a command preserves the operation's confirmed status and credential ID", async () => {
-  const command = (method: 'post' | 'patch', path: string, body: object) => world.api(method, path).set('Prefer', 'wait=10').send(body)
-  await command('post', '/v1/rooms', { roomId: 'managed', owner: 'ben', seatTemplate: 'VideoDynamicGrid9Seats' }).expect(200)
+  const sendCommand = (method: 'post' | 'patch', path: string, body: object) => world.api(method, path).set('Prefer', 'wait=10').send(body)
+  await sendCommand('post', '/v1/rooms', { roomId: 'managed', owner: 'ben', seatTemplate: 'VideoDynamicGrid9Seats' }).expect(200)
   // The test's API key has the ID `all`.
-  const { body } = await command('patch', '/v1/rooms/managed', { roomName: 'New name' }).set('On-Behalf-Of', 'all').expect(200)
+  const { body } = await sendCommand('patch', '/v1/rooms/managed', { roomName: 'New name' }).set('On-Behalf-Of', 'all').expect(200)
   await erase('all').expect(202)
   const operation = await get(`/v1/operations/${body.operationId}`)
   expect(operation).toMatchObject({ status: 'confirmed', parameters: { roomName: null } })

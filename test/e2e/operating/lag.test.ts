@@ -9,11 +9,11 @@ describe('projection lag', () => {
 
   it('is reported as 0 by the readiness check and the projection list once all events are processed', async () => {
     await stepsIn(world).create('behind').set('Prefer', 'wait=10').expect(200)
-    const lags = async () => {
+    const readLags = async () => {
       const ready = (await world.anonymous.get('/health/ready').expect(200)).body.details.projections
       const listed = (await world.api('get', '/v1/projections').expect(200)).body.items
       return [ready['room-history'].lag, ready['owner-trail'].lag, ...listed.map(({ lag }: { lag?: number }) => lag)]
     }
-    expect(await eventually(lags, (found) => found.every((lag) => lag === 0))).toHaveLength(4)
+    expect(await eventually(readLags, (values) => values.every((lag) => lag === 0))).toHaveLength(4)
   })
 })

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-const many = Array.from({ length: 24 }, (_, n) => `held ${String(n).padStart(2, '0')}`)
+const roomIds = Array.from({ length: 24 }, (_, n) => `held ${String(n).padStart(2, '0')}`)
 
 describe('the mass-deletion hold', () => {
   let world: World
@@ -10,22 +10,22 @@ describe('the mass-deletion hold', () => {
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
     steps = stepsIn(world)
-    for (const roomId of many) {
+    for (const roomId of roomIds) {
       await steps.act('create', roomId)
     }
-    await eventually(async () => (await active()).length === many.length)
+    await eventually(async () => (await listActiveRooms()).length === roomIds.length)
     await steps.faults({ drop: 1 })
-    for (const roomId of many.slice(4)) {
+    for (const roomId of roomIds.slice(4)) {
       await steps.act('dissolve', roomId)
     }
     await world.restart({ RECONCILE_RATE: '100' })
-    await eventually(async () => (await drift()).state === 'held')
+    await eventually(async () => (await getDrift()).state === 'held')
   })
   afterAll(() => world.close())
 
-  const active = async (): Promise<readonly string[]> =>
+  const listActiveRooms = async (): Promise<readonly string[]> =>
     (await world.api('get', '/v1/rooms?status=active&limit=500')).body.items.map(({ roomId }: { roomId: string }) => roomId)
-  const drift = async () => (await world.api('get', '/v1/drift').expect(200)).body
+  const getDrift = async () => (await world.api('get', '/v1/drift').expect(200)).body
   const decide = (body: object) => world.api('post', '/v1/drift').send(body)
 
   it('does not mark the missing rooms as destroyed and reports the hold, even after a restart', async () => {
@@ -33,20 +33,20 @@ describe('the mass-deletion hold', () => {
       if (restart) {
         await world.restart({ RECONCILE_RATE: '100' })
       }
-      expect(await drift()).toMatchObject({ state: 'held', decision: null, hold: { missing: 20, looked: 24 }, remaining: 20 })
-      expect((await drift()).hold.roomIds.toSorted()).toEqual(many.slice(4))
+      expect(await getDrift()).toMatchObject({ state: 'held', decision: null, hold: { missing: 20, looked: 24 }, remaining: 20 })
+      expect((await getDrift()).hold.roomIds.toSorted()).toEqual(roomIds.slice(4))
       const ready = await world.anonymous.get('/health/ready').expect(200)
       expect(ready.body).toMatchObject({ status: 'ok', drift: 'held', details: { drift: { state: 'held' } } })
       await expect.poll(async () => (await world.anonymous.get('/metrics')).text).toMatch(/^room_ledger_drift_held 1$/m)
-      expect(await active()).toHaveLength(many.length)
+      expect(await listActiveRooms()).toHaveLength(roomIds.length)
     }
   })
 
   it('lets an administrator reconcile a room manually, but keeps a room on hold if a command finds that it is missing', async () => {
-    expect((await steps.reconcile(many[4]!).expect(200)).body).toMatchObject({ status: 'destroyed', destroyCause: null })
-    expect((await steps.destroy(many[5]!)).status).toBe(404)
+    expect((await steps.reconcile(roomIds[4]!).expect(200)).body).toMatchObject({ status: 'destroyed', destroyCause: null })
+    expect((await steps.destroy(roomIds[5]!)).status).toBe(404)
     // The vendor's response is recorded with the operation, but the room stays on hold with the others.
-    expect(await steps.room(many[5]!)).toMatchObject({ status: 'active' })
+    expect(await steps.room(roomIds[5]!)).toMatchObject({ status: 'active' })
   })
 
   it.each([
@@ -55,10 +55,13 @@ describe('the mass-deletion hold', () => {
     ['a null decision', { decision: null }, /decision/],
     ['an unknown field', { decision: 'accept', rooms: [] }, /rooms/],
     ['an invalid time', { decision: 'accept', since: 'now' }, /since/],
-  ])('rejects a request with %s, names the field, and leaves the hold in place', async (_, body, named) => {
-    const refused = await decide(body).expect(400)
-    expect([refused.body.type, JSON.stringify(refused.body.errors)]).toEqual(['/problems/invalid-request', expect.stringMatching(named)])
-    expect((await drift()).state).toBe('held')
+  ])('rejects a request with %s, names the field, and leaves the hold in place', async (_, body, expectedError) => {
+    const response = await decide(body).expect(400)
+    expect([response.body.type, JSON.stringify(response.body.errors)]).toEqual([
+      '/problems/invalid-request',
+      expect.stringMatching(expectedError),
+    ])
+    expect((await getDrift()).state).toBe('held')
   })
 
   it('does not let a key without the required scope view or resolve the hold', async () => {
@@ -67,27 +70,30 @@ describe('the mass-deletion hold', () => {
   })
 
   it('is triggered again after an administrator dismisses it, as long as the rooms are still missing', async () => {
-    const { hold } = await drift()
+    const { hold } = await getDrift()
     expect((await decide({ decision: 'discard' }).expect(200)).body).toMatchObject({ state: 'running', decision: { decision: 'discard' } })
-    await eventually(drift, (now) => now.state === 'held' && now.hold.since > hold.since)
+    await eventually(getDrift, (current) => current.state === 'held' && current.hold.since > hold.since)
     // An administrator who is looking at the previous hold has not seen which rooms this hold covers.
-    const late = await decide({ decision: 'accept', since: hold.since }).expect(409)
-    expect(late.body).toMatchObject({ type: '/problems/drift-not-held', detail: expect.stringContaining('missing rooms has changed') })
+    const staleDecision = await decide({ decision: 'accept', since: hold.since }).expect(409)
+    expect(staleDecision.body).toMatchObject({
+      type: '/problems/drift-not-held',
+      detail: expect.stringContaining('missing rooms has changed'),
+    })
     // The two rooms that were handled individually are not included.
-    expect(await active()).toEqual(expect.arrayContaining([...many.slice(0, 4), ...many.slice(6)]))
+    expect(await listActiveRooms()).toEqual(expect.arrayContaining([...roomIds.slice(0, 4), ...roomIds.slice(6)]))
   })
 
   it('marks only the missing rooms as destroyed once the deletion is approved, and clears the hold', async () => {
-    const { since } = (await drift()).hold
-    const decided = await decide({ decision: 'accept', since }).set('On-Behalf-Of', 'dora').expect(200)
-    expect(decided.body.decision).toMatchObject({ decision: 'accept', by: { kind: 'apiKey', id: 'all', onBehalfOf: 'dora' } })
-    await eventually(active, (rooms) => rooms.length === 4)
-    expect(await active()).toEqual(expect.arrayContaining(many.slice(0, 4)))
-    await eventually(drift, ({ state, remaining }) => state === 'running' && remaining === 0)
+    const { since } = (await getDrift()).hold
+    const accepted = await decide({ decision: 'accept', since }).set('On-Behalf-Of', 'dora').expect(200)
+    expect(accepted.body.decision).toMatchObject({ decision: 'accept', by: { kind: 'apiKey', id: 'all', onBehalfOf: 'dora' } })
+    await eventually(listActiveRooms, (rooms) => rooms.length === 4)
+    expect(await listActiveRooms()).toEqual(expect.arrayContaining(roomIds.slice(0, 4)))
+    await eventually(getDrift, ({ state, remaining }) => state === 'running' && remaining === 0)
     expect((await world.anonymous.get('/health/ready').expect(200)).body.drift).toBe('running')
     for (const decision of ['accept', 'discard']) {
-      const refused = await decide({ decision })
-      expect(refused).toMatchObject({ status: 409, body: { type: '/problems/drift-not-held' } })
+      const response = await decide({ decision })
+      expect(response).toMatchObject({ status: 409, body: { type: '/problems/drift-not-held' } })
     }
     const { items } = (await world.api('get', '/v1/audit/access-log?limit=500')).body
     expect(items).toContainEqual(expect.objectContaining({ call: 'POST /v1/drift' }))

@@ -7,16 +7,16 @@ describe('the metrics for projections and the room index', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
-  const metrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
-  const samples = (text: string) => text.match(/^room_ledger_(projection|directory)_.*$/gm) ?? []
+  const scrapeMetrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
+  const getSamples = (text: string) => text.match(/^room_ledger_(projection|directory)_.*$/gm) ?? []
 
   it('report running projections and zero lag once caught up, and include units in their names', async () => {
     await stepsIn(world).create('measured').set('Prefer', 'wait=10').expect(200)
-    const text = await eventually(metrics, (found) => {
-      const shown = samples(found)
-      return shown.length === 7 && shown.every((line) => / (0|1)$/.test(line)) && shown.filter((line) => line.endsWith(' 0')).length === 3
+    const text = await eventually(scrapeMetrics, (scraped) => {
+      const lines = getSamples(scraped)
+      return lines.length === 7 && lines.every((line) => / (0|1)$/.test(line)) && lines.filter((line) => line.endsWith(' 0')).length === 3
     })
-    expect(samples(text).toSorted()).toEqual([
+    expect(getSamples(text).toSorted()).toEqual([
       'room_ledger_directory_lag 0',
       'room_ledger_projection_lag{projection="owner-trail"} 0',
       'room_ledger_projection_lag{projection="room-history"} 0',
@@ -36,13 +36,13 @@ it('the service omits projection metrics instead of blocking while EventStoreDB 
   const scrape = async () => (await world.anonymous.get('/metrics').expect(200)).text
   await eventually(scrape, (text) => /^room_ledger_projection_lag\{/m.test(text))
   await double.stop()
-  const began = performance.now()
+  const startedAt = performance.now()
   const text = await scrape()
-  expect(performance.now() - began).toBeLessThan(10_000)
+  expect(performance.now() - startedAt).toBeLessThan(10_000)
   expect(text).not.toMatch(/^room_ledger_projection_lag\{/m)
   expect(text).toContain('process_cpu_seconds_total')
   await double.start()
-  await eventually(scrape, (back) => /^room_ledger_projection_running\{projection="owner-trail"\} 1$/m.test(back))
+  await eventually(scrape, (scraped) => /^room_ledger_projection_running\{projection="owner-trail"\} 1$/m.test(scraped))
   await world.close()
   await double.close()
 })

@@ -24,8 +24,8 @@ describe('the retention job', () => {
       const items = roomIds.slice(from, from + limit).map((roomId) => ({ roomId, updatedAt: '2020-01-01T00:00:00.000Z' }))
       return { items, nextCursor: from + limit < roomIds.length ? String(from + limit) : null }
     }
-    const directory = { waitFor: async () => true, listRooms } as never
-    const retention = createRetentionService({ ...parts, store, roomIndex: directory, days: 30, scope, retryPolicy: quickRetries })
+    const roomIndex = { waitFor: async () => true, listRooms } as never
+    const retention = createRetentionService({ ...parts, store, roomIndex, days: 30, scope, retryPolicy: quickRetries })
     retention.start()
     onTestFinished(retention.stop)
     return retention

@@ -7,7 +7,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const dayMs = 24 * 3_600_000
 const startedAt = Date.now()
 const daysAgo = (days: number): number => startedAt - days * dayMs
-/** Appears only in expired data. */
+/** This account appears only in expired data. */
 const oldOwner = 'xyzzy'
 const giftCommand = 'Live.CallbackAfterSendGift'
 
@@ -79,7 +79,7 @@ describe('retention for a room ID that is still in use', () => {
   it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
     await restartWithFullScope(30, 3)
     await eventually(() => filesWith(world.folder, oldOwner).length === 0)
-    // The last recorded fact belonged to an emptied life.
+    // These fields change, because the last recorded fact belonged to a purged life.
     const lastFact = { revision: 84, position: expect.any(String), vendorHeardAt: expect.any(String) }
     expect(await get('/v1/rooms/host')).toEqual({ ...roomBefore, ...lastFact })
     const paths = ['/v1/broadcasts?roomId=host', '/v1/rooms/host/owners', '/v1/rooms/host/owners?limit=2', '/v1/rooms/host/history?limit=5']

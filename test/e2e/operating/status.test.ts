@@ -7,13 +7,13 @@ describe('the service status', () => {
   beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100', REQUIRE_REASON: 'true' })))
   afterAll(() => world.close())
 
-  const status = async () => (await world.api('get', '/v1/status').expect(200)).body
+  const getStatus = async () => (await world.api('get', '/v1/status').expect(200)).body
 
   it('reports every component as healthy and lists the open checklist items', async () => {
     await stepsIn(world).create('status-1', { reason: 'a test' }).set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' }).expect(201)
-    const found = await eventually(status, ({ consumers, checkpoint }) => consumers.greatestLag >= 3 && checkpoint.last !== null)
-    expect(found).toMatchObject({
+    const status = await eventually(getStatus, ({ consumers, checkpoint }) => consumers.greatestLag >= 3 && checkpoint.last !== null)
+    expect(status).toMatchObject({
       version: expect.stringMatching(/^\d+\.\d+\.\d+/),
       nodeVersion: process.version,
       store: { ok: true },
@@ -24,15 +24,15 @@ describe('the service status', () => {
       consumers: { count: 1 },
       callbacks: { lastReceived: { command: 'Live.CallbackAfterCreateRoom' } },
     })
-    expect(found.projections.map(({ name }: { name: string }) => name).toSorted()).toEqual(['owner-trail', 'room-history'])
-    const checklist = new Map(found.checklist.map(({ id, ...item }: { id: string }) => [id, item]))
+    expect(status.projections.map(({ name }: { name: string }) => name).toSorted()).toEqual(['owner-trail', 'room-history'])
+    const checklist = new Map(status.checklist.map(({ id, ...item }: { id: string }) => [id, item]))
     expect(checklist.get('reason-required')).toEqual({ ok: true })
     expect(checklist.get('checkpoint-sink')).toEqual({ ok: false, detail: expect.stringContaining('AUDIT_CHECKPOINT_SINK') })
   })
 
   it('reports the last failure when the vendor stops responding', async () => {
     await stepsIn(world).faults({ http502: 1 })
-    const { vendor } = await eventually(status, (found) => !found.vendor.reachable)
+    const { vendor } = await eventually(getStatus, (status) => !status.vendor.reachable)
     expect(vendor.lastFailure).toMatchObject({ command: 'get_room_info', cause: 'http-502' })
     await stepsIn(world).faults()
   })
@@ -40,17 +40,17 @@ describe('the service status', () => {
   it.each(['/v1/keys', '/v1/projections', '/v1/audit/public-keys'])(
     'returns the same items from %s when the page size is 1',
     async (path) => {
-      const whole = (await world.api('get', path).expect(200)).body.items.map(Object.keys)
-      const found: unknown[] = []
+      const allItems = (await world.api('get', path).expect(200)).body.items.map(Object.keys)
+      const pagedItems: unknown[] = []
       for (let query = ''; ;) {
         const { items, nextCursor } = (await world.api('get', `${path}?limit=1${query}`).expect(200)).body
-        found.push(...items.map(Object.keys))
+        pagedItems.push(...items.map(Object.keys))
         if (nextCursor === null) {
           break
         }
         query = `&cursor=${nextCursor}`
       }
-      expect(found).toEqual(whole)
+      expect(pagedItems).toEqual(allItems)
       await world.api('get', `${path}?cursor=none`).expect(400)
     },
   )
