@@ -4,7 +4,7 @@ import { captureRoutes, type Route } from '../../support/routes.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** The public routes, each with its reason. All other routes need a credential. */
-const open: readonly RegExp[] = [
+const publicRoutes: readonly RegExp[] = [
   /^\/health\/(live|ready)$/, // used by process supervisors
   /^\/metrics$/, // unless METRICS_SCOPE is set
   /^\/docs(\/.*)?$/, // unless DOCS_SCOPE is set
@@ -18,10 +18,10 @@ const open: readonly RegExp[] = [
   /^\/session(\/oidc(\/callback)?)?$/, // where a browser signs in
 ]
 /** The callback routes have their own authentication and accept no API key. */
-const callbacks = /^\/callbacks\/live(\/:pathSecret)?$/
+const callbackRoutes = /^\/callbacks\/live(\/:pathSecret)?$/
 
 /** The scope that each other route needs. Every new route must match a pattern here. `or` means that either scope is enough. */
-const needs: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
+const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
   ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|status|vendor)\b|\/reconcile$/],
   ['rooms:command', /POST|PUT|PATCH|DELETE/, /^\/v1\/rooms\b/],
   ['admin', /POST/i, /^\/v1\/audit\/restores$/],
@@ -31,11 +31,11 @@ const needs: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[]
   ['events:read or admin', /./, /^\/v1\/webhooks\b/],
   ['rooms:read', /GET|HEAD/, /^\/v1\/(rooms|broadcasts|operations|accounts|search)\b/],
 ]
-const scopeOf = ({ method, url }: Route): string | undefined =>
-  needs.find(([, methods, urls]) => methods.test(method) && urls.test(url))?.[0]
+const getRequiredScope = ({ method, url }: Route): string | undefined =>
+  requiredScopes.find(([, methods, urls]) => methods.test(method) && urls.test(url))?.[0]
 
-const isOpen = ({ url, method }: Route): boolean => method === 'OPTIONS' || open.some((pattern) => pattern.test(url))
-const addressOf = ({ url }: Route): string => url.replaceAll(/:\w+/g, 'some-thing').replaceAll('*', 'some-thing')
+const isPublic = ({ url, method }: Route): boolean => method === 'OPTIONS' || publicRoutes.some((pattern) => pattern.test(url))
+const buildExampleUrl = ({ url }: Route): string => url.replaceAll(/:\w+/g, 'some-thing').replaceAll('*', 'some-thing')
 type Method = 'get' | 'post' | 'put' | 'patch' | 'delete' | 'head'
 
 describe('the access policy', () => {
@@ -46,42 +46,49 @@ describe('the access policy', () => {
       void ({ started: world, routes } = await captureRoutes(() => createWorld({ CORS_ORIGINS: 'https://dashboard.example.org' }))),
   )
   afterAll(() => world.close())
-  const closed = () => routes.filter((route) => !isOpen(route) && !callbacks.test(route.url))
-  const ask = (route: Route, key?: string) => {
-    const request = world.anonymous[route.method.toLowerCase() as Method](addressOf(route))
+  const listProtectedRoutes = () => routes.filter((route) => !isPublic(route) && !callbackRoutes.test(route.url))
+  const sendRequest = (route: Route, key?: string) => {
+    const request = world.anonymous[route.method.toLowerCase() as Method](buildExampleUrl(route))
     return key === undefined ? request : request.set('Authorization', `Bearer ${key}`)
   }
 
   it('is tested against the routes that the service actually registers', () => {
-    const known = routes.map(({ method, url }) => `${method} ${url}`)
-    expect(known).toEqual(expect.arrayContaining(['POST /v1/rooms', 'DELETE /v1/rooms/:roomId', 'GET /v1/quarantine', 'GET /metrics']))
+    const registeredRoutes = routes.map(({ method, url }) => `${method} ${url}`)
+    expect(registeredRoutes).toEqual(
+      expect.arrayContaining(['POST /v1/rooms', 'DELETE /v1/rooms/:roomId', 'GET /v1/quarantine', 'GET /metrics']),
+    )
     expect(routes.length).toBeGreaterThan(25)
   })
 
   it('returns 401 on every non-public route when credentials are missing', async () => {
-    for (const route of closed()) {
-      const { status, headers } = await ask(route)
+    for (const route of listProtectedRoutes()) {
+      const { status, headers } = await sendRequest(route)
       expect([route, status, headers['www-authenticate']]).toEqual([route, 401, 'Bearer'])
     }
   })
 
   it('responds with 403 to a key that has every scope except the required one', async () => {
-    expect(closed().filter((route) => scopeOf(route) === undefined)).toEqual([])
-    const without = (needed?: string) => `all-but-${needed?.replaceAll(' ', '-')}`
+    expect(listProtectedRoutes().filter((route) => getRequiredScope(route) === undefined)).toEqual([])
+    const getKeyWithout = (requiredScope?: string) => `all-but-${requiredScope?.replaceAll(' ', '-')}`
     const file = await writeKeysFile(
       world.folder,
-      Object.fromEntries(needs.map(([needed]) => [without(needed), allScopes.filter((scope) => !needed.split(' or ').includes(scope))])),
+      Object.fromEntries(
+        requiredScopes.map(([requiredScope]) => [
+          getKeyWithout(requiredScope),
+          allScopes.filter((scope) => !requiredScope.split(' or ').includes(scope)),
+        ]),
+      ),
     )
     await world.restart({ API_KEYS_FILE: file })
-    for (const route of closed()) {
-      expect([route, (await ask(route, without(scopeOf(route)))).status]).toEqual([route, 403])
+    for (const route of listProtectedRoutes()) {
+      expect([route, (await sendRequest(route, getKeyWithout(getRequiredScope(route)))).status]).toEqual([route, 403])
     }
   })
 
   it('has no public write routes other than sign-in and sign-out', () => {
     expect(
       routes
-        .filter((route) => isOpen(route) && route.url !== '/session')
+        .filter((route) => isPublic(route) && route.url !== '/session')
         .filter(({ method }) => !['GET', 'HEAD', 'OPTIONS'].includes(method)),
     ).toEqual([])
   })

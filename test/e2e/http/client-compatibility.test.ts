@@ -32,8 +32,8 @@ describe('the API, given input that real clients send', () => {
     },
   )
 
-  it.each(['%ZZ', '%FF', '%'])('rejects %s in a URL and explains why', async (part) => {
-    const { body } = await get(`/v1/rooms/${part}`).expect(400)
+  it.each(['%ZZ', '%FF', '%'])('rejects %s in a URL and explains why', async (pathSegment) => {
+    const { body } = await get(`/v1/rooms/${pathSegment}`).expect(400)
     expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   })
 

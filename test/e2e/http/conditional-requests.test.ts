@@ -11,70 +11,73 @@ describe('the API, given conditional and Prefer headers', () => {
   })
   afterEach(() => steps.faults())
   afterAll(() => world.close())
-  const read = (roomId: string, known?: string) => {
+  const getRoom = (roomId: string, ifNoneMatch?: string) => {
     const request = world.api('get', `/v1/rooms/${roomId}`)
-    return known === undefined ? request : request.set('If-None-Match', known)
+    return ifNoneMatch === undefined ? request : request.set('If-None-Match', ifNoneMatch)
   }
   /** Returns an account that does not own the room yet. Creates the room if necessary. */
-  const nextOwner = async (roomId: string): Promise<string> => {
-    if ((await read(roomId)).status === 404) {
+  const pickNextOwner = async (roomId: string): Promise<string> => {
+    if ((await getRoom(roomId)).status === 404) {
       await steps.prepare('change-owner', roomId)
     }
     return (await steps.room(roomId)).owner === 'ben' ? 'carla' : 'ben'
   }
-  const etagOf = async (roomId: string): Promise<string> => (await read(roomId).expect(200)).headers['etag']!
+  const getEtag = async (roomId: string): Promise<string> => (await getRoom(roomId).expect(200)).headers['etag']!
 
   it("returns 304 for a list until one of its rooms changes, and rejects the list's ETag in If-Match", async () => {
     await steps.prepare('change-owner', 'listed')
-    const list = async (known = '') =>
-      world.api('get', `/v1/rooms?q=listed&minPosition=${(await read('listed')).body.position}`).set('If-None-Match', known)
+    const listRooms = async (ifNoneMatch = '') =>
+      world.api('get', `/v1/rooms?q=listed&minPosition=${(await getRoom('listed')).body.position}`).set('If-None-Match', ifNoneMatch)
     await steps.giveTo('listed', 'ben').set('Prefer', 'wait=30').expect(200)
-    const settled = await eventually(list, ({ body }) => body.indexLag === undefined && body.items[0].pendingOperations.length === 0)
-    const etag = settled.headers['etag']!
+    const stableList = await eventually(
+      listRooms,
+      ({ body }) => body.indexLag === undefined && body.items[0].pendingOperations.length === 0,
+    )
+    const etag = stableList.headers['etag']!
 
     await steps.prepare('change-owner', 'another')
     expect(
       await eventually(
-        () => list(etag),
+        () => listRooms(etag),
         ({ body }) => body.indexLag === undefined,
       ),
     ).toMatchObject({ status: 304, headers: { etag } })
     await steps.giveTo('listed', 'carla').set('If-Match', etag).expect(412)
 
     await steps.giveTo('listed', 'carla').set('Prefer', 'wait=30').expect(200)
-    expect(await list(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
+    expect(await listRooms(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
   })
 
   it('changes the ETag while operations are pending, so that a 304 response does not hide them from clients', async () => {
     await steps.prepare('change-owner', 'open')
-    const idle = await etagOf('open')
-    expect(idle).toMatch(/^"\d+"$/)
-    await read('open', idle).expect(304)
+    const idleEtag = await getEtag('open')
+    expect(idleEtag).toMatch(/^"\d+"$/)
+    await getRoom('open', idleEtag).expect(304)
 
     // Neither a callback nor a reconciliation check may add a fact in the meantime.
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
     await steps.giveTo('open', 'ben').expect(202)
-    const answer = await read('open', idle).expect(200)
-    const one = answer.headers['etag']!
-    expect(answer.body.pendingOperations).toHaveLength(1)
-    expect(one).toMatch(new RegExp(`^"${idle.slice(1, -1)}\\.p[0-9a-z]+"$`))
-    await read('open', one).expect(304)
+    const response = await getRoom('open', idleEtag).expect(200)
+    const onePendingEtag = response.headers['etag']!
+    expect(response.body.pendingOperations).toHaveLength(1)
+    expect(onePendingEtag).toMatch(new RegExp(`^"${idleEtag.slice(1, -1)}\\.p[0-9a-z]+"$`))
+    await getRoom('open', onePendingEtag).expect(304)
 
     await steps.update('open', { roomName: 'Second' }).expect(202)
-    const two = (await read('open', one).expect(200)).headers['etag']!
-    expect([idle, one]).not.toContain(two)
+    const twoPendingEtag = (await getRoom('open', onePendingEtag).expect(200)).headers['etag']!
+    expect([idleEtag, onePendingEtag]).not.toContain(twoPendingEtag)
     // If-Match compares only the revision, so our own requests do not conflict with each other.
-    for (const tag of [idle, one, two]) {
+    for (const tag of [idleEtag, onePendingEtag, twoPendingEtag]) {
       expect((await steps.update('open', { roomName: 'Third' }).set('If-Match', tag)).status).toBe(202)
     }
   })
 
   it('sends the standard headers and no body in a 304 response', async () => {
     await steps.prepare('change-owner', 'same')
-    const etag = await etagOf('same')
-    const answer = await read('same', etag).expect(304)
-    expect(answer.headers).toMatchObject({ etag, 'cache-control': 'no-store', 'ledger-position': expect.any(String) })
-    expect([answer.text, answer.headers['content-length'], answer.headers['content-type']]).toEqual(['', undefined, undefined])
+    const etag = await getEtag('same')
+    const response = await getRoom('same', etag).expect(304)
+    expect(response.headers).toMatchObject({ etag, 'cache-control': 'no-store', 'ledger-position': expect.any(String) })
+    expect([response.text, response.headers['content-length'], response.headers['content-type']]).toEqual(['', undefined, undefined])
   })
 
   it.each<[string, (tag: string) => string, number]>([
@@ -90,9 +93,9 @@ describe('the API, given conditional and Prefer headers', () => {
     ['other ETags', () => '"98", W/"99"', 200],
     ['a value that is not an ETag', () => 'yesterday', 200],
     ['an empty value', () => '', 200],
-  ])('returns $2 when If-None-Match is $0', async (_, header, status) => {
-    await nextOwner('conditional')
-    await read('conditional', header(await etagOf('conditional'))).expect(status)
+  ])('returns $2 when If-None-Match is $0', async (_, buildHeader, status) => {
+    await pickNextOwner('conditional')
+    await getRoom('conditional', buildHeader(await getEtag('conditional'))).expect(status)
   })
 
   it.each<[string, (tag: string) => string, number]>([
@@ -114,11 +117,11 @@ describe('the API, given conditional and Prefer headers', () => {
     ['an unquoted value', () => '4', 400],
     ['missing its closing quote', (tag) => tag.slice(0, -1), 400],
     ['a list that contains *', (tag) => `*, ${tag}`, 400],
-  ])('returns $2 when If-Match is $0', async (_, header, status) => {
-    const next = await nextOwner('matched')
+  ])('returns $2 when If-Match is $0', async (_, buildHeader, status) => {
+    const newOwner = await pickNextOwner('matched')
     await steps
-      .giveTo('matched', next)
-      .set('If-Match', header(await etagOf('matched')))
+      .giveTo('matched', newOwner)
+      .set('If-Match', buildHeader(await getEtag('matched')))
       .set('Prefer', 'wait=10')
       .expect(status)
   })
@@ -129,14 +132,14 @@ describe('the API, given conditional and Prefer headers', () => {
     ['wait=10; x=y, wait=0', 'wait=10'],
     ['return=minimal, handling=lenient, wait = 10', 'wait=10'],
     ['x="a, wait=0", wait=10', 'wait=10'],
-    // The value is an upper bound, so waiting for our maximum of 30 s honors it.
+    // The requested wait is an upper bound, so the service honors it by waiting for its own maximum of 30 s.
     ['wait=3600', 'wait=30'],
   ])('honors "Prefer: %s" and reports %s as applied', async (prefer, applied) => {
-    const answer = await steps
-      .giveTo('preferred', await nextOwner('preferred'))
+    const response = await steps
+      .giveTo('preferred', await pickNextOwner('preferred'))
       .set('Prefer', prefer)
       .expect(200)
-    expect(answer.headers['preference-applied']).toBe(applied)
+    expect(response.headers['preference-applied']).toBe(applied)
   })
 
   it.each<[string, string | undefined]>([
@@ -149,22 +152,22 @@ describe('the API, given conditional and Prefer headers', () => {
     ['respond-async', 'respond-async'],
     ['respond-async, wait=0', 'respond-async, wait=0'],
   ])('does not reject a request because of Prefer: %s', async (prefer, applied) => {
-    const next = await nextOwner('unhonoured')
+    const newOwner = await pickNextOwner('unhonoured')
     await steps.faults({ drop: 1 })
-    const answer = await steps.giveTo('unhonoured', next).set('Prefer', prefer).expect(202)
-    expect(answer.headers['preference-applied']).toBe(applied)
+    const response = await steps.giveTo('unhonoured', newOwner).set('Prefer', prefer).expect(202)
+    expect(response.headers['preference-applied']).toBe(applied)
     await steps.faults()
     await steps.reconcile('unhonoured').expect(200)
   })
 
-  it("changes the ETag when a room's statistics arrive after its last event", async () => {
+  it('returns 304 for a destroyed room once it has no pending operations', async () => {
     await steps.prepare('destroy-room', 'totals')
     await steps.destroy('totals').set('Prefer', 'wait=10').expect(200)
     const { body, headers } = await eventually(
-      () => read('totals'),
-      (answer) => answer.body.pendingOperations.length === 0,
+      () => getRoom('totals'),
+      (response) => response.body.pendingOperations.length === 0,
     )
     expect(body.status).toBe('destroyed')
-    await read('totals', headers['etag']).expect(304)
+    await getRoom('totals', headers['etag']).expect(304)
   })
 })

@@ -2,17 +2,17 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const dashboard = 'https://dashboard.example.org'
-const listOf = (header: string | undefined): string[] => (header ?? '').split(',').map((name) => name.trim().toLowerCase())
+const dashboardOrigin = 'https://dashboard.example.org'
+const parseHeaderList = (header: string | undefined): string[] => (header ?? '').split(',').map((name) => name.trim().toLowerCase())
 
 describe('a dashboard on another origin', () => {
   let world: World
   beforeAll(async () => {
-    world = await createWorld({ CORS_ORIGINS: dashboard })
+    world = await createWorld({ CORS_ORIGINS: dashboardOrigin })
   })
   afterAll(() => world.close())
 
-  const preflight = (method: string, path: string, headers: string, origin = dashboard) =>
+  const sendPreflight = (method: string, path: string, headers: string, origin = dashboardOrigin) =>
     world.anonymous
       .options(path)
       .set('Origin', origin)
@@ -27,18 +27,18 @@ describe('a dashboard on another origin', () => {
     ['DELETE', '/v1/rooms/shown', 'authorization,prefer,traceparent,x-request-id'],
     ['GET', '/v1/events/stream', 'authorization,cache-control,last-event-id'],
   ])('passes the preflight for %s %s with %s', async (method, path, headers) => {
-    const answer = await preflight(method, path, headers)
-    expect(answer.status).toBe(204)
-    expect(answer.headers['access-control-allow-origin']).toBe(dashboard)
-    expect(listOf(answer.headers['access-control-allow-methods'])).toContain(method.toLowerCase())
-    expect(listOf(answer.headers['access-control-allow-headers'])).toEqual(expect.arrayContaining(headers.split(',')))
+    const response = await sendPreflight(method, path, headers)
+    expect(response.status).toBe(204)
+    expect(response.headers['access-control-allow-origin']).toBe(dashboardOrigin)
+    expect(parseHeaderList(response.headers['access-control-allow-methods'])).toContain(method.toLowerCase())
+    expect(parseHeaderList(response.headers['access-control-allow-headers'])).toEqual(expect.arrayContaining(headers.split(',')))
   })
 
   it('fails the preflight for an unsupported header or an unlisted origin', async () => {
-    const odd = await preflight('GET', '/v1/rooms', 'x-odd')
-    expect(listOf(odd.headers['access-control-allow-headers'])).not.toContain('x-odd')
-    const other = await preflight('DELETE', '/v1/rooms/shown', 'authorization', 'https://elsewhere.example.org')
-    expect(other.headers['access-control-allow-origin']).toBeUndefined()
+    const unsupportedHeader = await sendPreflight('GET', '/v1/rooms', 'x-odd')
+    expect(parseHeaderList(unsupportedHeader.headers['access-control-allow-headers'])).not.toContain('x-odd')
+    const unlistedOrigin = await sendPreflight('DELETE', '/v1/rooms/shown', 'authorization', 'https://elsewhere.example.org')
+    expect(unlistedOrigin.headers['access-control-allow-origin']).toBeUndefined()
   })
 
   it('can read successful and error responses and the headers that it needs', async () => {
@@ -47,9 +47,9 @@ describe('a dashboard on another origin', () => {
       ['/v1/rooms/shown', 200],
       ['/v1/rooms/nobody', 404],
     ] as const) {
-      const answer = await world.api('get', path).set('Origin', dashboard).expect(status)
-      expect(answer.headers['access-control-allow-origin']).toBe(dashboard)
-      expect(listOf(answer.headers['access-control-expose-headers'])).toEqual([
+      const response = await world.api('get', path).set('Origin', dashboardOrigin).expect(status)
+      expect(response.headers['access-control-allow-origin']).toBe(dashboardOrigin)
+      expect(parseHeaderList(response.headers['access-control-expose-headers'])).toEqual([
         'etag',
         'location',
         'retry-after',
@@ -58,7 +58,7 @@ describe('a dashboard on another origin', () => {
         'preference-applied',
       ])
     }
-    const unauthorized = await world.anonymous.get('/v1/rooms').set('Origin', dashboard).expect(401)
-    expect(unauthorized.headers['access-control-allow-origin']).toBe(dashboard)
+    const unauthorized = await world.anonymous.get('/v1/rooms').set('Origin', dashboardOrigin).expect(401)
+    expect(unauthorized.headers['access-control-allow-origin']).toBe(dashboardOrigin)
   })
 })

@@ -15,41 +15,48 @@ describe('token authentication', () => {
     await world.close()
     await issuer.close()
   })
-  const show = (token: string, path = '/v1/rooms') => world.anonymous.get(path).set('Authorization', `Bearer ${token}`)
-  const now = () => Math.floor(Date.now() / 1000)
-  const claims = () => ({ iss: issuer.url, aud: 'room-ledger', sub: 'eve', iat: now(), exp: now() + 60, scope: allScopes.join(' ') })
-  const signedWith = (key: string, kid = 'RS256') =>
-    new SignJWT(claims()).setProtectedHeader({ alg: 'HS256', kid }).sign(new TextEncoder().encode(key))
+  const getWithToken = (token: string, path = '/v1/rooms') => world.anonymous.get(path).set('Authorization', `Bearer ${token}`)
+  const getUnixSeconds = () => Math.floor(Date.now() / 1000)
+  const buildClaims = () => ({
+    iss: issuer.url,
+    aud: 'room-ledger',
+    sub: 'eve',
+    iat: getUnixSeconds(),
+    exp: getUnixSeconds() + 60,
+    scope: allScopes.join(' '),
+  })
+  const signWithHs256 = (key: string, kid = 'RS256') =>
+    new SignJWT(buildClaims()).setProtectedHeader({ alg: 'HS256', kid }).sign(new TextEncoder().encode(key))
   /** Returns the token with a different header and its original signature. */
-  const withHeader = async (header: object) => {
+  const createTokenWithHeader = async (header: object) => {
     const [, body, signature] = (await issuer.token({ scope: allScopes.join(' ') })).split('.')
     return `${Buffer.from(JSON.stringify(header)).toString('base64url')}.${body}.${signature}`
   }
 
   it('grants exactly the scopes in a valid token', async () => {
-    await show(await issuer.token()).expect(200)
-    await show(await issuer.token(), '/v1/quarantine').expect(403)
+    await getWithToken(await issuer.token()).expect(200)
+    await getWithToken(await issuer.token(), '/v1/quarantine').expect(403)
   })
 
   it.each<[string, () => string | Promise<string>]>([
-    ["an HS256 signature keyed with the public key's PEM", () => signedWith(issuer.publicKeyPem)],
-    ["an HS256 signature keyed with the public key's JWK", () => signedWith(JSON.stringify(issuer.publicKey))],
-    ["an HS256 signature keyed with the public key's modulus", () => signedWith(String(issuer.publicKey.n))],
-    ['alg "none"', () => new UnsecuredJWT(claims()).encode()],
-    ['alg "None" and a signature', () => withHeader({ alg: 'None', kid: 'ES256' })],
-    ['alg "none" and a signature', () => withHeader({ alg: 'none' })],
+    ["an HS256 signature keyed with the public key's PEM", () => signWithHs256(issuer.publicKeyPem)],
+    ["an HS256 signature keyed with the public key's JWK", () => signWithHs256(JSON.stringify(issuer.publicKey))],
+    ["an HS256 signature keyed with the public key's modulus", () => signWithHs256(String(issuer.publicKey.n))],
+    ['alg "none"', () => new UnsecuredJWT(buildClaims()).encode()],
+    ['alg "None" and a signature', () => createTokenWithHeader({ alg: 'None', kid: 'ES256' })],
+    ['alg "none" and a signature', () => createTokenWithHeader({ alg: 'none' })],
     ['no signature', async () => (await issuer.token({ scope: 'admin' })).replace(/[^.]*$/, '')],
-    ['a header that names another algorithm', () => withHeader({ alg: 'RS256', kid: 'RS256' })],
-    ['an unknown critical header', () => withHeader({ alg: 'ES256', kid: 'ES256', crit: ['eve'], eve: true })],
+    ['a header that names another algorithm', () => createTokenWithHeader({ alg: 'RS256', kid: 'RS256' })],
+    ['an unknown critical header', () => createTokenWithHeader({ alg: 'ES256', kid: 'ES256', crit: ['eve'], eve: true })],
     [
       'a signature from an untrusted key',
       async () => {
         const { privateKey } = await generateKeyPair('ES256')
-        return new SignJWT(claims()).setProtectedHeader({ alg: 'ES256', kid: 'ES256' }).sign(privateKey)
+        return new SignJWT(buildClaims()).setProtectedHeader({ alg: 'ES256', kid: 'ES256' }).sign(privateKey)
       },
     ],
-    ['an expiration time in the past', () => issuer.token({ exp: now() - 1 })],
-    ['a not-before time in the future', () => issuer.token({ nbf: now() + 60 })],
+    ['an expiration time in the past', () => issuer.token({ exp: getUnixSeconds() - 1 })],
+    ['a not-before time in the future', () => issuer.token({ nbf: getUnixSeconds() + 60 })],
     ['the type of an ID token', () => issuer.token({}, 'ES256', 'ES256', { typ: 'id+jwt' })],
     ['a proof-of-possession (cnf) claim', () => issuer.token({ cnf: { jkt: 'x' } })],
     ['a numeric subject', () => issuer.token({ sub: 7 as unknown as string })],
@@ -59,9 +66,9 @@ describe('token authentication', () => {
     ['another issuer', () => issuer.token({ iss: 'https://id.example.org' })],
     ['a trailing slash on the issuer', () => issuer.token({ iss: `${issuer.url}/` })],
     ['no issuer', () => issuer.token({ iss: undefined })],
-  ])('rejects a token with %s, giving the reason in the 401 without echoing the token', async (_, make) => {
-    const token = await make()
-    const { status, body, headers } = await show(token)
+  ])('rejects a token with %s, giving the reason in the 401 without echoing the token', async (_, createToken) => {
+    const token = await createToken()
+    const { status, body, headers } = await getWithToken(token)
     expect([status, headers['www-authenticate']]).toEqual([401, `Bearer error="invalid_token", error_description="${body.detail}"`])
     for (const part of token.split('.').filter((text) => text !== '')) {
       expect(JSON.stringify([headers, body])).not.toContain(part)
@@ -73,18 +80,18 @@ describe('the protection against credential guessing', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
-  const guess = (n: number, path = '/v1/rooms') => world.anonymous.get(path).set('Authorization', `Bearer guess-${n}`)
-  const guesses = async (times: number, path?: string) => {
+  const sendGuess = (n: number, path = '/v1/rooms') => world.anonymous.get(path).set('Authorization', `Bearer guess-${n}`)
+  const sendGuesses = async (times: number, path?: string) => {
     const statuses = []
     for (let n = 0; n < times; n += 1) {
-      statuses.push((await guess(n, path)).status)
+      statuses.push((await sendGuess(n, path)).status)
     }
     return statuses
   }
 
-  it('responds with 429 and Retry-After after 30 wrong credentials, but still accepts a valid one', async () => {
-    expect([...new Set(await guesses(100))]).toEqual([401])
-    const { status, body, headers } = await guess(101)
+  it('responds with 429 and Retry-After after 100 wrong credentials, but still accepts a valid one', async () => {
+    expect([...new Set(await sendGuesses(100))]).toEqual([401])
+    const { status, body, headers } = await sendGuess(101)
     expect([status, body.type, headers['content-type']]).toEqual([
       429,
       '/problems/too-many-requests',
@@ -94,11 +101,11 @@ describe('the protection against credential guessing', () => {
     expect(Number(headers['retry-after'])).toBeLessThanOrEqual(60)
     await world.api('get', '/v1/rooms').expect(200)
     // A valid credential does not reset the count.
-    await guess(102).expect(429)
+    await sendGuess(102).expect(429)
   })
 
   it('keeps serving public routes after too many failed attempts, and still returns 401 for missing credentials', async () => {
-    await guesses(31)
+    await sendGuesses(31)
     await world.anonymous.get('/v1/rooms').expect(401)
     await world.anonymous.get('/health/live').expect(200)
     await world.anonymous.get('/metrics').expect(200)
@@ -109,30 +116,30 @@ describe('the protection against credential guessing', () => {
     for (let n = 0; n < 120; n += 1) {
       await world.reader('get', '/v1/quarantine').expect(403)
     }
-    await guess(1).expect(401)
+    await sendGuess(1).expect(401)
   })
 
   it('counts each client behind a trusted proxy separately', async () => {
     await world.restart({ TRUSTED_PROXIES: '127.0.0.0/8' })
-    const from = (client: string) => guess(1).set('X-Forwarded-For', client)
+    const sendGuessFrom = (client: string) => sendGuess(1).set('X-Forwarded-For', client)
     for (let n = 0; n < 100; n += 1) {
-      await from('192.0.2.1').expect(401)
+      await sendGuessFrom('192.0.2.1').expect(401)
     }
-    await from('192.0.2.1').expect(429)
+    await sendGuessFrom('192.0.2.1').expect(429)
     // Entries that the client itself prepends are ignored.
-    await from('198.51.100.9, 192.0.2.1').expect(429)
-    await from('192.0.2.2').expect(401)
-    for (const odd of ['unknown', '', '::1, x y', 'a'.repeat(300)]) {
-      await from(odd).expect(401)
+    await sendGuessFrom('198.51.100.9, 192.0.2.1').expect(429)
+    await sendGuessFrom('192.0.2.2').expect(401)
+    for (const invalidAddress of ['unknown', '', '::1, x y', 'a'.repeat(300)]) {
+      await sendGuessFrom(invalidAddress).expect(401)
     }
   })
 
   it('ignores X-Forwarded-For without a trusted proxy', async () => {
     await world.restart()
     for (let n = 0; n < 100; n += 1) {
-      await guess(n).set('X-Forwarded-For', `192.0.2.${n}`).expect(401)
+      await sendGuess(n).set('X-Forwarded-For', `192.0.2.${n}`).expect(401)
     }
-    await guess(101).set('X-Forwarded-For', '198.51.100.1').expect(429)
+    await sendGuess(101).set('X-Forwarded-For', '198.51.100.1').expect(429)
   })
 
   it('enforces METRICS_SCOPE and DOCS_SCOPE for every variant of the URL, and counts failed attempts', async () => {
@@ -153,13 +160,13 @@ describe('the protection against credential guessing', () => {
       ['/d%6Fcs', 'auditor', 'admin'],
       ['/openapi%2Ejson', 'auditor', 'admin'],
     ]
-    for (const [path, may, mayNot] of paths) {
+    for (const [path, allowedKey, forbiddenKey] of paths) {
       expect([path, (await get(path)).status]).toEqual([path, 401])
-      expect([path, (await get(path, mayNot)).status]).toEqual([path, 403])
-      expect([path, (await get(path, may)).status]).toEqual([path, 200])
+      expect([path, (await get(path, forbiddenKey)).status]).toEqual([path, 403])
+      expect([path, (await get(path, allowedKey)).status]).toEqual([path, 200])
     }
-    await guesses(100, '/metrics')
-    await guess(101, '/docs').expect(429)
+    await sendGuesses(100, '/metrics')
+    await sendGuess(101, '/docs').expect(429)
   })
 
   it('limits a key with the metrics:read scope to the metrics endpoint', async () => {

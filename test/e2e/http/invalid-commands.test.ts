@@ -26,11 +26,11 @@ describe('command validation', () => {
     ['a reason of 501 characters', { ...room, reason: 'x'.repeat(501) }, 'reason'],
     ['__proto__', JSON.parse('{"roomId":"r","seatTemplate":"Karaoke","__proto__":{"a":1}}'), '__proto__'],
   ])('rejects %s, names the field, and does not call the vendor', async (_, body, field) => {
-    const answer = await world.api('post', '/v1/rooms').send(JSON.stringify(body)).set('Content-Type', 'application/json')
-    expect(answer.status).toBe(400)
-    expect(answer.headers['content-type']).toContain('application/problem+json')
-    expect(answer.body.type).toBe('/problems/invalid-request')
-    expect(JSON.stringify(answer.body.errors)).toContain(field)
+    const response = await world.api('post', '/v1/rooms').send(JSON.stringify(body)).set('Content-Type', 'application/json')
+    expect(response.status).toBe(400)
+    expect(response.headers['content-type']).toContain('application/problem+json')
+    expect(response.body.type).toBe('/problems/invalid-request')
+    expect(JSON.stringify(response.body.errors)).toContain(field)
     expect((await world.api('get', `/v1/operations?since=${world.startedAt}`)).body.items).toEqual([])
   })
 
@@ -43,9 +43,9 @@ describe('command validation', () => {
     ['{"newOwner":"a","newOwner":"b"}', 400],
     [JSON.stringify({ newOwner: 'x'.repeat(300 * 1024) }), 413],
   ])('responds to the body %.40s with status %i', async (body, status) => {
-    const answer = await world.api('put', '/v1/rooms/r/owner').set('Content-Type', 'application/json').send(body)
-    expect(answer.status).toBe(status)
-    expect(answer.headers['content-type']).toContain('application/problem+json')
+    const response = await world.api('put', '/v1/rooms/r/owner').set('Content-Type', 'application/json').send(body)
+    expect(response.status).toBe(status)
+    expect(response.headers['content-type']).toContain('application/problem+json')
   })
 
   it('responds with 415 to a content type other than JSON', async () => {
@@ -60,9 +60,9 @@ describe('command validation', () => {
     ['Idempotency-Key', 'two words'],
     ['If-Match', 'abc'],
   ])('rejects the header "%s: %s" and names it in the error', async (header, value) => {
-    const answer = await world.api('put', '/v1/rooms/r/owner').set(header, value).send({ newOwner: 'a' })
-    expect(answer.status).toBe(400)
-    expect(Object.keys(answer.body.errors)).toEqual([header])
+    const response = await world.api('put', '/v1/rooms/r/owner').set(header, value).send({ newOwner: 'a' })
+    expect(response.status).toBe(400)
+    expect(Object.keys(response.body.errors)).toEqual([header])
   })
 
   it.each([
@@ -77,18 +77,18 @@ describe('command validation', () => {
     'minPosition=nonsense',
     'colour=red',
   ])('rejects the query string %s', async (query) => {
-    const answer = await world.api('get', `/v1/rooms?${query}`)
-    expect(answer.status).toBe(400)
-    expect(Object.keys(answer.body.errors)).toEqual([query.split('=')[0]])
+    const response = await world.api('get', `/v1/rooms?${query}`)
+    expect(response.status).toBe(400)
+    expect(Object.keys(response.body.errors)).toEqual([query.split('=')[0]])
   })
 
   it('responds with 401 to a missing or wrong credential, and with 403 to a missing scope', async () => {
-    const nobody = await world.anonymous.get('/v1/rooms')
-    expect(nobody.status).toBe(401)
-    expect(nobody.headers['www-authenticate']).toMatch(/^Bearer/)
+    const anonymousResponse = await world.anonymous.get('/v1/rooms')
+    expect(anonymousResponse.status).toBe(401)
+    expect(anonymousResponse.headers['www-authenticate']).toMatch(/^Bearer/)
     expect((await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer wrong')).status).toBe(401)
-    const reader = world.reader('get', '/v1/rooms')
-    expect((await reader).status).toBe(200)
+    const readerRequest = world.reader('get', '/v1/rooms')
+    expect((await readerRequest).status).toBe(200)
     expect((await world.reader('delete', '/v1/rooms/r')).status).toBe(403)
   })
 })

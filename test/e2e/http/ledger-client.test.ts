@@ -4,7 +4,7 @@ import { createLedgerClient, LedgerError, type LedgerClient } from '#client'
 import document from '../../../docs/openapi.json' with { type: 'json' }
 import { createWorld, type World } from '../../support/world.js'
 
-const confirmed = { headers: { Prefer: 'wait=10' } }
+const waitForConfirmation = { headers: { Prefer: 'wait=10' } }
 const roomId = 'vip/1?#%'
 
 describe('room-ledger/client', () => {
@@ -14,7 +14,7 @@ describe('room-ledger/client', () => {
     world = await createWorld()
     ledger = createLedgerClient({ url: `${world.url}/`, apiKey: `${world.secret}\n` })
     for (const id of [roomId, 'second', 'third']) {
-      await ledger.createRoom({ roomId: id, seatTemplate: 'Karaoke', owner: 'anna' }, confirmed)
+      await ledger.createRoom({ roomId: id, seatTemplate: 'Karaoke', owner: 'anna' }, waitForConfirmation)
     }
   })
   afterAll(() => world.close())
@@ -26,7 +26,7 @@ describe('room-ledger/client', () => {
   })
 
   it('puts each parameter where it belongs: in the path, the query string, or the body', async () => {
-    const operation = await ledger.changeOwner({ roomId, newOwner: 'ben', reason: 'Hosting tonight' }, confirmed)
+    const operation = await ledger.changeOwner({ roomId, newOwner: 'ben', reason: 'Hosting tonight' }, waitForConfirmation)
     const owners = await ledger.getRoomOwners({ roomId, minPosition: operation.position })
     await ledger.eraseAccount({ account: 'somebody-else', reason: 'Checking', dryRun: true })
 

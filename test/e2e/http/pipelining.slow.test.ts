@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { getRaw, readUntilClosed, openSocket } from '../../support/raw-request.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-const statusesIn = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
-const idsIn = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)
+const parseStatuses = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
+const parseRequestIds = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)
 
 describe('the server, given pipelined HTTP requests', () => {
   let world: World
@@ -11,7 +11,7 @@ describe('the server, given pipelined HTTP requests', () => {
   afterAll(() => world.close())
 
   /** The bodies contain the sequence that ends a header block. One has a Content-Length, and one is chunked. */
-  const requests = (count: number): string[] =>
+  const buildRequests = (count: number): string[] =>
     Array.from({ length: count }, (_, n) => {
       const headers = `Host: x\r\nX-Request-Id: n${n}\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
       return [
@@ -26,31 +26,31 @@ describe('the server, given pipelined HTTP requests', () => {
     ['all at once', 400, Infinity],
     ['in 7-byte chunks', 40, 7],
     ['a byte at a time', 8, 1],
-  ])('returns responses in order when many requests are sent %s', async (_, count, piece) => {
+  ])('returns responses in order when many requests are sent %s', async (_, count, chunkSize) => {
     const socket = await openSocket(world.url)
     socket.setNoDelay(true)
-    const answer = readUntilClosed(socket)
-    const text = `${requests(count).join('')}GET /health/live HTTP/1.1\r\nHost: x\r\nX-Request-Id: last\r\nConnection: close\r\n\r\n`
-    for (let from = 0; from < text.length; from += piece) {
-      socket.write(text.slice(from, from + piece))
-      if (piece < text.length) {
+    const pendingResponses = readUntilClosed(socket)
+    const text = `${buildRequests(count).join('')}GET /health/live HTTP/1.1\r\nHost: x\r\nX-Request-Id: last\r\nConnection: close\r\n\r\n`
+    for (let offset = 0; offset < text.length; offset += chunkSize) {
+      socket.write(text.slice(offset, offset + chunkSize))
+      if (chunkSize < text.length) {
         await new Promise((resolve) => setImmediate(resolve))
       }
     }
-    const all = await answer
-    expect(idsIn(all)).toEqual([...Array.from({ length: count }, (_, n) => `n${n}`), 'last'])
-    expect(statusesIn(all)).toEqual([...Array.from({ length: count }, (_, n) => [200, 400, 400, 404][n % 4]), 200])
+    const responses = await pendingResponses
+    expect(parseRequestIds(responses)).toEqual([...Array.from({ length: count }, (_, n) => `n${n}`), 'last'])
+    expect(parseStatuses(responses)).toEqual([...Array.from({ length: count }, (_, n) => [200, 400, 400, 404][n % 4]), 200])
   })
 
   it('does not start the second request until the first has finished', async () => {
     const socket = await openSocket(world.url)
-    const answer = readUntilClosed(socket)
+    const pendingResponses = readUntilClosed(socket)
     const headers = `Host: x\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
     socket.write(`GET /v1/events?after=now&wait=5 HTTP/1.1\r\n${headers}\r\n`)
     socket.write(`PUT /v1/consumers/behind HTTP/1.1\r\n${headers}Connection: close\r\nContent-Length: 14\r\n\r\n{"from":"now"}`)
     await getRaw(world.url, '/health/live')
     await world.api('get', '/v1/consumers/behind').expect(404)
-    expect(statusesIn(await answer)).toEqual([200, expect.any(Number)])
+    expect(parseStatuses(await pendingResponses)).toEqual([200, expect.any(Number)])
     await world.api('get', '/v1/consumers/behind').expect(200)
   })
 

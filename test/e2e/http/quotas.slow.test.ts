@@ -8,12 +8,12 @@ describe('the quota check for API keys', () => {
   const sockets: Socket[] = []
   beforeAll(async () => {
     world = await createWorld()
-    const all = ['audit:read', 'events:read']
-    await world.restart({ API_KEYS_FILE: await writeKeysFile(world.folder, { greedy: all, other: all }) })
+    const scopes = ['audit:read', 'events:read']
+    await world.restart({ API_KEYS_FILE: await writeKeysFile(world.folder, { greedy: scopes, other: scopes }) })
     // The export must be larger than the socket buffers, so that it stays in flight while the client does not read.
-    const body = (n: number) => ({ CallbackCommand: 'Live.Unheard', n, padding: 'x'.repeat(200_000) })
+    const buildLargeCallback = (n: number) => ({ CallbackCommand: 'Live.Unheard', n, padding: 'x'.repeat(200_000) })
     for (let n = 0; n < 100; n += 1) {
-      await world.callback(body(n)).expect(200)
+      await world.callback(buildLargeCallback(n)).expect(200)
     }
   })
   afterAll(async () => {
@@ -24,7 +24,7 @@ describe('the quota check for API keys', () => {
   })
   const get = (key: string, path: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
   /** Sends a request and reads only the first bytes of the response. */
-  const neverReads = async (key: string, path: string): Promise<void> => {
+  const openStalledRequest = async (key: string, path: string): Promise<void> => {
     const socket = createConnection(Number(new URL(world.url).port), '127.0.0.1')
     sockets.push(socket)
     socket.write(`GET ${path} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${key}\r\n\r\n`)
@@ -34,14 +34,14 @@ describe('the quota check for API keys', () => {
 
   it('responds with 429 and states the limit when a key has too many unread exports, without affecting other keys', async () => {
     for (let n = 0; n < 3; n += 1) {
-      await neverReads('greedy', '/v1/audit/export')
+      await openStalledRequest('greedy', '/v1/audit/export')
     }
-    const refused = await get('greedy', '/v1/audit/export').expect(429)
-    expect(refused.body).toMatchObject({
+    const response = await get('greedy', '/v1/audit/export').expect(429)
+    expect(response.body).toMatchObject({
       type: '/problems/too-many-requests',
       detail: expect.stringContaining('exports for this credential (limit: 3)'),
     })
-    expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
+    expect(Number(response.headers['retry-after'])).toBeGreaterThan(0)
     await get('other', '/v1/audit/export?format=csv').expect(200)
     // Closing an export frees its slot.
     for (const socket of sockets.splice(0)) {
@@ -59,8 +59,8 @@ describe('the quota check for API keys', () => {
     for (let n = 0; n < 100; n += 1) {
       await put('greedy', `greedy-${n}`).expect(201)
     }
-    const refused = await put('greedy', 'greedy-100').expect(429)
-    expect(refused.body).toMatchObject({
+    const response = await put('greedy', 'greedy-100').expect(429)
+    expect(response.body).toMatchObject({
       type: '/problems/too-many-consumers',
       detail: expect.stringContaining('consumers for this credential (limit: 100)'),
     })

@@ -28,19 +28,19 @@ describe('the API for recent activity', () => {
   it.each(['', 'types=OwnerChanged', 'roomId=own', 'roomId=own&types=RoomCreated', 'roomId=none'])(
     'returns the newest events of the feed for the filter "%s"',
     async (filter) => {
-      const all = await get(`/v1/events?limit=500&${filter}`)
+      const fullFeed = await get(`/v1/events?limit=500&${filter}`)
       const { cursor } = await get('/v1/events?after=now')
       for (const last of [1, 2, 7, 100]) {
-        expect(await get(`/v1/events?last=${last}&${filter}`)).toEqual({ events: all.events.slice(-last), cursor })
+        expect(await get(`/v1/events?last=${last}&${filter}`)).toEqual({ events: fullFeed.events.slice(-last), cursor })
       }
     },
   )
 
   it.each(['', '&lateMs=3600000'])('marks an owner change as routine only if the previous owner made it (%s)', async (options) => {
-    const list = async (routine: boolean) => (await get(`/v1/audit/anomalies?routine=${routine}${options}`)).items
-    expect(await list(true)).toMatchObject([{ roomId: 'own', actor: { id: 'anna' }, newOwner: 'ben', routine: true }])
-    expect(await list(false)).toContainEqual(expect.objectContaining({ roomId: 'taken', newOwner: 'ben' }))
-    expect(await list(false)).not.toContainEqual(expect.objectContaining({ roomId: 'own' }))
+    const listAnomalies = async (routine: boolean) => (await get(`/v1/audit/anomalies?routine=${routine}${options}`)).items
+    expect(await listAnomalies(true)).toMatchObject([{ roomId: 'own', actor: { id: 'anna' }, newOwner: 'ben', routine: true }])
+    expect(await listAnomalies(false)).toContainEqual(expect.objectContaining({ roomId: 'taken', newOwner: 'ben' }))
+    expect(await listAnomalies(false)).not.toContainEqual(expect.objectContaining({ roomId: 'own' }))
   })
 
   it('counts routine anomalies as open unless they are filtered out', async () => {

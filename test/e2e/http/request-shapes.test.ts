@@ -13,8 +13,8 @@ describe('the rooms API', () => {
   afterAll(() => world.close())
 
   it.each([{ reason: 'closing time' }, { force: true }])('rejects a DELETE with the body %j and destroys nothing', async (body) => {
-    const answer = await steps.destroy('shapes').send(body).expect(400)
-    expect(Object.keys(answer.body.errors)).toEqual(Object.keys(body))
+    const response = await steps.destroy('shapes').send(body).expect(400)
+    expect(Object.keys(response.body.errors)).toEqual(Object.keys(body))
     expect(await steps.truth('shapes')).toMatchObject({ status: 'active' })
   })
 
@@ -27,14 +27,20 @@ describe('the rooms API', () => {
 
   it('returns the same fields for command requests and outcomes as for other history entries', async () => {
     const { body } = await world.api('get', '/v1/rooms/shapes/history?include=operations').expect(200)
-    const shape = ({ type, life, late, afterDestroy, changes }: Record<string, unknown>) => ({ type, life, late, afterDestroy, changes })
-    const request = { life: null, late: false, afterDestroy: false, changes: [] }
+    const pickCommonFields = ({ type, life, late, afterDestroy, changes }: Record<string, unknown>) => ({
+      type,
+      life,
+      late,
+      afterDestroy,
+      changes,
+    })
+    const requestFields = { life: null, late: false, afterDestroy: false, changes: [] }
     // The callback may arrive before the vendor's response.
     expect(body.items).toHaveLength(3)
-    expect(body.items.map(shape)).toEqual(
+    expect(body.items.map(pickCommonFields)).toEqual(
       expect.arrayContaining([
-        { type: 'RoomCreationRequested', ...request },
-        { type: 'RequestAccepted', ...request },
+        { type: 'RoomCreationRequested', ...requestFields },
+        { type: 'RequestAccepted', ...requestFields },
         expect.objectContaining({ type: 'RoomCreated', life: 1, late: false, afterDestroy: false }),
       ]),
     )

@@ -13,21 +13,23 @@ describe('every route', () => {
   let world: World
   let routes: readonly Route[]
   /** Maps each registered path to its methods. */
-  let known: Map<string, string[]>
+  let methodsByPath: Map<string, string[]>
   let operationId: string
   let eventId: string
   beforeAll(async () => {
     ;({ started: world, routes } = await captureRoutes(() => createWorld()))
-    known = new Map([...Map.groupBy(routes, ({ url }) => url)].map(([url, of]) => [url, of.map(({ method }) => method)]))
-    const made = await stepsIn(world).create(roomId).set('Prefer', 'wait=10').expect(200)
-    operationId = made.body.operationId
+    methodsByPath = new Map(
+      [...Map.groupBy(routes, ({ url }) => url)].map(([url, pathRoutes]) => [url, pathRoutes.map(({ method }) => method)]),
+    )
+    const creation = await stepsIn(world).create(roomId).set('Prefer', 'wait=10').expect(200)
+    operationId = creation.body.operationId
     eventId = (await stepsIn(world).history(roomId))[0].eventId
     await world.api('put', '/v1/consumers/reader').send({ from: 'start' }).expect(201)
   })
   afterAll(() => world.close())
 
-  const authorization = () => ({ Authorization: `Bearer ${world.secret}` })
-  const addressOf = (url: string): string =>
+  const getAuthHeaders = () => ({ Authorization: `Bearer ${world.secret}` })
+  const fillPathParameters = (url: string): string =>
     url
       .replace(':roomId', roomId)
       .replace(':account', account)
@@ -37,12 +39,14 @@ describe('every route', () => {
       .replace(':slug', 'not-found')
       .replace(':type/:version', 'OwnerChanged/1')
       .replace(':pathSecret', 'secret')
-  /** Excludes the wildcard routes for static files. */
-  const addresses = (): [string, string[]][] => [...known].filter(([url]) => !url.includes('*'))
-  /** Only the routes of the API itself. */
-  const api = (method: string): string[] =>
-    addresses().flatMap(([url, of]) => (url.startsWith('/v1/') && of.includes(method) ? [addressOf(url)] : []))
-  const raw = (method: string, path: string, headers: Record<string, string> = {}) =>
+  /** Lists each path with its methods, except for the wildcard routes that serve static files. */
+  const listRoutes = (): [string, string[]][] => [...methodsByPath].filter(([url]) => !url.includes('*'))
+  /** Lists an example path for each `/v1` route that supports the method. */
+  const listApiPaths = (method: string): string[] =>
+    listRoutes().flatMap(([url, allowedMethods]) =>
+      url.startsWith('/v1/') && allowedMethods.includes(method) ? [fillPathParameters(url)] : [],
+    )
+  const sendRequest = (method: string, path: string, headers: Record<string, string> = {}) =>
     sendRaw(
       world.url,
       [
@@ -54,7 +58,7 @@ describe('every route', () => {
         '',
       ].join('\r\n'),
     )
-  const headersOf = (head: string): Headers =>
+  const parseHeaders = (head: string): Headers =>
     new Headers(
       head
         .split('\r\n')
@@ -63,41 +67,44 @@ describe('every route', () => {
     )
 
   it('responds to an unsupported method with 405 and the allowed methods', async () => {
-    expect(addresses().length).toBeGreaterThan(30)
-    for (const [url, has] of addresses()) {
-      for (const method of methods.filter((one) => !has.includes(one))) {
-        const { status, head, body } = await raw(method, addressOf(url))
+    expect(listRoutes().length).toBeGreaterThan(30)
+    for (const [url, allowedMethods] of listRoutes()) {
+      for (const method of methods.filter((candidate) => !allowedMethods.includes(candidate))) {
+        const { status, head, body } = await sendRequest(method, fillPathParameters(url))
         expect([method, url, status]).toEqual([method, url, 405])
-        expect(headersOf(head).get('allow')?.split(', ')).toEqual(has.toSorted())
+        expect(parseHeaders(head).get('allow')?.split(', ')).toEqual(allowedMethods.toSorted())
         expect([method, body === '' || JSON.parse(body).type]).toEqual([method, method === 'HEAD' || '/problems/method-not-allowed'])
       }
     }
-    expect((await raw('POST', '/nowhere')).status).toBe(404)
+    expect((await sendRequest('POST', '/nowhere')).status).toBe(404)
   })
 
   it('responds to HEAD with the same status and content type as GET, and does not send Content-Length: 0', async () => {
-    const query: Record<string, string> = { '/v1/audit/report': `?roomId=${roomId}`, '/v1/audit/proofs/inclusion': `?eventId=${eventId}` }
+    const queryByPath: Record<string, string> = {
+      '/v1/audit/report': `?roomId=${roomId}`,
+      '/v1/audit/proofs/inclusion': `?eventId=${eventId}`,
+    }
     const streams = ['/v1/events/stream', '/v1/audit/export']
-    const ended = api('GET').filter((path) => !streams.includes(path))
-    for (const path of [...ended, '/openapi.json', '/health/live', '/problems/not-found', '/schemas/OwnerChanged/1']) {
-      const asked = `${path}${query[path] ?? ''}`
-      const { status, head, body } = await raw('HEAD', asked, authorization())
-      const given = await getRaw(world.url, asked, authorization())
-      const typeOf = (text: string) => headersOf(text).get('content-type')
-      expect([asked, status, typeOf(head), body]).toEqual([asked, given.status, typeOf(given.head), ''])
-      expect([asked, headersOf(head).get('content-length')]).not.toEqual([asked, '0'])
+    const nonStreamingPaths = listApiPaths('GET').filter((path) => !streams.includes(path))
+    for (const path of [...nonStreamingPaths, '/openapi.json', '/health/live', '/problems/not-found', '/schemas/OwnerChanged/1']) {
+      const url = `${path}${queryByPath[path] ?? ''}`
+      const { status, head, body } = await sendRequest('HEAD', url, getAuthHeaders())
+      const getResponse = await getRaw(world.url, url, getAuthHeaders())
+      const getContentType = (text: string) => parseHeaders(text).get('content-type')
+      expect([url, status, getContentType(head), body]).toEqual([url, getResponse.status, getContentType(getResponse.head), ''])
+      expect([url, parseHeaders(head).get('content-length')]).not.toEqual([url, '0'])
     }
     for (const path of streams) {
-      const { status, head, body } = await raw('HEAD', path, authorization())
-      expect([path, status, headersOf(head).get('content-length'), body]).toEqual([path, 200, null, ''])
+      const { status, head, body } = await sendRequest('HEAD', path, getAuthHeaders())
+      expect([path, status, parseHeaders(head).get('content-length'), body]).toEqual([path, 200, null, ''])
     }
   })
 
   it('returns an uncacheable 401 for missing credentials, with the same request ID in the header and the body', async () => {
-    for (const method of methods.filter((one) => one !== 'HEAD')) {
-      for (const path of api(method)) {
-        const { status, head, body } = await raw(method, path)
-        const headers = headersOf(head)
+    for (const method of methods.filter((candidate) => candidate !== 'HEAD')) {
+      for (const path of listApiPaths(method)) {
+        const { status, head, body } = await sendRequest(method, path)
+        const headers = parseHeaders(head)
         expect([method, path, status, headers.get('cache-control')]).toEqual([method, path, 401, 'no-store'])
         expect(JSON.parse(body)).toMatchObject({ requestId: headers.get('x-request-id'), instance: path })
       }
@@ -105,17 +112,17 @@ describe('every route', () => {
   })
 
   it('marks authenticated responses as uncacheable', async () => {
-    for (const path of api('GET')) {
-      const { head } = await raw('HEAD', path, authorization())
-      expect([path, headersOf(head).get('cache-control')]).toEqual([path, expect.stringMatching(/^no-store/)])
-      expect([path, headersOf(head).get('x-request-id')]).toEqual([path, expect.stringMatching(/./)])
+    for (const path of listApiPaths('GET')) {
+      const { head } = await sendRequest('HEAD', path, getAuthHeaders())
+      expect([path, parseHeaders(head).get('cache-control')]).toEqual([path, expect.stringMatching(/^no-store/)])
+      expect([path, parseHeaders(head).get('x-request-id')]).toEqual([path, expect.stringMatching(/./)])
     }
   })
 
   it('rejects an unknown query parameter and names it', async () => {
-    for (const method of methods.filter((one) => one !== 'HEAD')) {
-      for (const path of api(method)) {
-        const { status, body } = await raw(method, `${path}?colour=red`, authorization())
+    for (const method of methods.filter((candidate) => candidate !== 'HEAD')) {
+      for (const path of listApiPaths(method)) {
+        const { status, body } = await sendRequest(method, `${path}?colour=red`, getAuthHeaders())
         expect([method, path, status, Object.keys(JSON.parse(body).errors)]).toEqual([
           method,
           path,

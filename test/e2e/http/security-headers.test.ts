@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, type World } from '../../support/world.js'
 
-const strict = "default-src 'none';base-uri 'none';form-action 'none';frame-ancestors 'none'"
+const strictPolicy = "default-src 'none';base-uri 'none';form-action 'none';frame-ancestors 'none'"
 
 /** Parses a Content-Security-Policy into the sources of each directive. */
-const policyOf = (header: string): Map<string, string[]> =>
+const parsePolicy = (header: string): Map<string, string[]> =>
   new Map(
     header.split(';').map((directive) => {
       const [name = '', ...sources] = directive.trim().split(/\s+/)
@@ -28,7 +28,7 @@ describe('security headers', () => {
   ])('forbid scripts, framing, and content sniffing for %s', async (_, path, status) => {
     const { headers } = await world.api('get', path).set('Accept', 'text/html').expect(status)
     expect(headers).toMatchObject({
-      'content-security-policy': strict,
+      'content-security-policy': strictPolicy,
       'x-content-type-options': 'nosniff',
       'x-frame-options': 'DENY',
       'referrer-policy': 'no-referrer',
@@ -43,24 +43,24 @@ describe('security headers', () => {
     const queries: readonly Record<string, string>[] = [{}, { Sign: '0'.repeat(64) }]
     for (const query of queries) {
       const { headers } = await world.callback({ CallbackCommand: 'Live.CallbackAfterSomethingNew' }, { query })
-      expect(headers['content-security-policy']).toBe(strict)
+      expect(headers['content-security-policy']).toBe(strictPolicy)
     }
   })
 
   it('include HSTS only if a trusted proxy reports TLS', async () => {
-    const by = async (protocol?: string) => {
+    const getHstsHeader = async (protocol?: string) => {
       const request = world.anonymous.get('/health/live')
       return (await (protocol === undefined ? request : request.set('X-Forwarded-Proto', protocol))).headers['strict-transport-security']
     }
-    expect(await by('https')).toMatch(/^max-age=\d{8}/)
-    expect([await by('http'), await by()]).toEqual([undefined, undefined])
+    expect(await getHstsHeader('https')).toMatch(/^max-age=\d{8}/)
+    expect([await getHstsHeader('http'), await getHstsHeader()]).toEqual([undefined, undefined])
     await world.restart({ TRUSTED_PROXIES: '' })
-    expect(await by('https')).toBeUndefined()
+    expect(await getHstsHeader('https')).toBeUndefined()
   })
 
   it('allow the API docs page to load its resources while blocking inline scripts', async () => {
     const { text, headers } = await world.anonymous.get('/docs').expect(200)
-    const policy = policyOf(headers['content-security-policy']!)
+    const policy = parsePolicy(headers['content-security-policy']!)
     expect(policy.get('script-src')).toEqual(["'self'"])
     expect(policy.get('connect-src')).toEqual(["'self'"])
     expect(policy.get('default-src')).toEqual(["'none'"])
@@ -70,14 +70,14 @@ describe('security headers', () => {
     for (const { attributes, code } of scripts) {
       expect(code.trim()).toBe('')
       const source = /src=["']([^"']+)["']/.exec(attributes)?.[1] ?? ''
-      const address = new URL(source, `${world.url}/docs`)
-      expect(address.origin).toBe(new URL(world.url).origin)
-      const file = await fetch(address)
+      const scriptUrl = new URL(source, `${world.url}/docs`)
+      expect(scriptUrl.origin).toBe(new URL(world.url).origin)
+      const file = await fetch(scriptUrl)
       expect([source, file.status, file.headers.get('content-type')]).toEqual([source, 200, expect.stringMatching(/javascript/)])
     }
     expect(text).not.toMatch(/\son\w+=/i)
-    for (const [, address = ''] of text.matchAll(/<link[^>]*href=["']([^"']+)["']/g)) {
-      expect((await fetch(new URL(address, `${world.url}/docs`))).status).toBe(200)
+    for (const [, href = ''] of text.matchAll(/<link[^>]*href=["']([^"']+)["']/g)) {
+      expect((await fetch(new URL(href, `${world.url}/docs`))).status).toBe(200)
     }
   })
 })

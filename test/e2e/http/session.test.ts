@@ -6,7 +6,7 @@ import { allScopes, keyEntry } from '../../support/keys-file.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const flagsOf = (cookie: string): string[] => cookie.split('; ').slice(1)
+const parseCookieAttributes = (cookie: string): string[] => cookie.split('; ').slice(1)
 
 describe('a browser session', () => {
   let world: World
@@ -27,12 +27,17 @@ describe('a browser session', () => {
     return headers['set-cookie']![0]!.split(';')[0]!
   }
   const get = (cookie: string, path = '/v1/rooms') => world.anonymous.get(path).set('Cookie', cookie)
-  const userOf = async (cookie: string) => (await get(cookie, '/session').expect(200)).body.user
+  const getSessionUser = async (cookie: string) => (await get(cookie, '/session').expect(200)).body.user
 
   it('uses an HttpOnly, SameSite cookie that expires within 12 hours', async () => {
     const { body, headers } = await post({ apiKey: world.secret }).expect(200)
     const [cookie = ''] = headers['set-cookie'] as unknown as string[]
-    expect(flagsOf(cookie)).toEqual(['Path=/', expect.stringMatching(/^Max-Age=(43200|43199)$/), 'HttpOnly', 'SameSite=Strict'])
+    expect(parseCookieAttributes(cookie)).toEqual([
+      'Path=/',
+      expect.stringMatching(/^Max-Age=(43200|43199)$/),
+      'HttpOnly',
+      'SameSite=Strict',
+    ])
     expect(cookie).not.toContain(world.secret)
     expect(headers['cache-control']).toBe('no-store')
     expect(body).toEqual({
@@ -42,13 +47,13 @@ describe('a browser session', () => {
       service: { version: expect.any(String), sdkAppId: 1400000000, store: 'sqlite', publicUrl: world.url },
     })
     expect(Date.parse(body.user.expiresAt) - Date.now()).toBeLessThanOrEqual(12 * 3_600_000)
-    expect(await userOf(cookie.split(';')[0]!)).toEqual(body.user)
+    expect(await getSessionUser(cookie.split(';')[0]!)).toEqual(body.user)
   })
 
   it('uses a Secure, host-only cookie over TLS', async () => {
     const { headers } = await post({ apiKey: world.secret }).set('X-Forwarded-Proto', 'https').expect(200)
     const [cookie = ''] = headers['set-cookie'] as unknown as string[]
-    expect([cookie.startsWith('__Host-'), flagsOf(cookie)]).toEqual([true, expect.arrayContaining(['Secure', 'Path=/'])])
+    expect([cookie.startsWith('__Host-'), parseCookieAttributes(cookie)]).toEqual([true, expect.arrayContaining(['Secure', 'Path=/'])])
     const [pair = ''] = cookie.split(';')
     await get(pair).set('X-Forwarded-Proto', 'https').expect(200)
     // A cookie without the prefix could have been set by another host in the domain.
@@ -62,15 +67,15 @@ describe('a browser session', () => {
 
   it('is not created for an unknown API key, which is rejected with 401', async () => {
     const { body, headers } = await post({ apiKey: 'guess' }).expect(401)
-    const elsewhere = await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer guess').expect(401)
-    expect([body.detail, headers['set-cookie']]).toEqual([elsewhere.body.detail, undefined])
+    const apiResponse = await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer guess').expect(401)
+    expect([body.detail, headers['set-cookie']]).toEqual([apiResponse.body.detail, undefined])
   })
 
   it.each([{}, { apiKey: 'a', token: 'b' }, { apiKey: null }, { apiKey: 7 }, { password: 'a' }])(
     'is not created for the invalid body %j, which gets a 400 response that names the field',
     async (body) => {
-      const answer = await post(body).expect(400)
-      expect(Object.keys(answer.body.errors)).toEqual([Object.keys(body).find((name) => name !== 'token') ?? 'apiKey'])
+      const response = await post(body).expect(400)
+      expect(Object.keys(response.body.errors)).toEqual([Object.keys(body).find((name) => name !== 'token') ?? 'apiKey'])
     },
   )
 
@@ -82,14 +87,14 @@ describe('a browser session', () => {
         .post('/v1/rooms')
         .set({ Cookie: cookie, Prefer: 'wait=10', ...headers })
         .send({ roomId, owner: 'anna', roomName: 'First', seatTemplate: 'Karaoke' })
-    const refused: readonly Record<string, string>[] = [
+    const forbiddenHeaderSets: readonly Record<string, string>[] = [
       {},
       { Origin: 'https://elsewhere.example.org' },
       { Origin: 'null' },
       { 'Sec-Fetch-Site': 'same-site', Origin: world.url },
       { 'Sec-Fetch-Site': 'cross-site' },
     ]
-    for (const headers of refused) {
+    for (const headers of forbiddenHeaderSets) {
       expect([headers, (await create('forged', headers)).status]).toEqual([headers, 403])
     }
     await world.api('get', '/v1/rooms/forged').expect(404)
@@ -105,10 +110,10 @@ describe('a browser session', () => {
     await world.restart({ PUBLIC_URL: 'https://ledger.example.org' })
     const cookie = await signIn()
     expect(cookie).toMatch(/^__Host-/)
-    const consumer = (origin: string) =>
+    const registerConsumer = (origin: string) =>
       world.anonymous.put('/v1/consumers/page').set('Cookie', cookie).set('Origin', origin).send({ from: 'now' })
-    await consumer('https://other.example.org').expect(403)
-    await consumer('https://ledger.example.org').expect(201)
+    await registerConsumer('https://other.example.org').expect(403)
+    await registerConsumer('https://ledger.example.org').expect(201)
     await world.restart()
   })
 
@@ -119,9 +124,9 @@ describe('a browser session', () => {
   })
 
   it('cannot be started or ended from another site', async () => {
-    const foreign = { Origin: 'https://elsewhere.example.org' }
-    await post({ apiKey: world.secret }).set(foreign).expect(403)
-    await world.anonymous.delete('/session').set(foreign).expect(403)
+    const foreignOrigin = { Origin: 'https://elsewhere.example.org' }
+    await post({ apiKey: world.secret }).set(foreignOrigin).expect(403)
+    await world.anonymous.delete('/session').set(foreignOrigin).expect(403)
   })
 
   it('survives a restart, but ends if its key is removed or gets a new secret', async () => {
@@ -138,7 +143,7 @@ describe('a browser session', () => {
     await restartWith(keyEntry('another-secret-of-that-key', allScopes, 'all'))
     expect((await get(cookie).expect(401)).body.detail).toBe('The session has ended. Sign in again.')
     await restartWith(keyEntry(world.secret, allScopes, 'renamed'))
-    expect(await userOf(cookie)).toBeNull()
+    expect(await getSessionUser(cookie)).toBeNull()
     await world.restart()
   })
 
@@ -148,13 +153,13 @@ describe('a browser session', () => {
     for (let n = 0; n < 120; n += 1) {
       await get(cookie).expect(401)
     }
-    expect(await userOf(cookie)).toBeNull()
+    expect(await getSessionUser(cookie)).toBeNull()
   })
 
   it('has the scopes of its token and ends when the token expires', async () => {
     const exp = Math.floor(Date.now() / 1000) + 60
     const cookie = await signIn({ token: await issuer.token({ exp }) })
-    expect(await userOf(cookie)).toEqual({
+    expect(await getSessionUser(cookie)).toEqual({
       kind: 'oidc',
       id: 'ann',
       scopes: ['rooms:read'],
@@ -169,15 +174,15 @@ describe('a browser session', () => {
 
   it('is rejected when its cookie has been tampered with', async () => {
     const cookie = await signIn()
-    const altered = [
+    const tamperedCookies = [
       cookie.slice(0, -2),
       `${cookie}AAAA`,
-      cookie.replace(/(?<==.{9})./, (one) => (one === '_' ? 'A' : '_')),
+      cookie.replace(/(?<==.{9})./, (character) => (character === '_' ? 'A' : '_')),
       'room-ledger-session=',
       'room-ledger-session=x',
     ]
-    for (const one of altered) {
-      expect([one, (await get(one)).status]).toEqual([one, 401])
+    for (const tamperedCookie of tamperedCookies) {
+      expect([tamperedCookie, (await get(tamperedCookie)).status]).toEqual([tamperedCookie, 401])
     }
   })
 
@@ -192,14 +197,14 @@ describe('a browser session', () => {
 
   it('authenticates an EventSource connection to the event stream', async () => {
     await stepsIn(world).create('followed').set('Prefer', 'wait=10').expect(200)
-    const answer = await fetch(`${world.url}/v1/events/stream?after=start&roomId=followed`, { headers: { Cookie: await signIn() } })
-    expect([answer.status, answer.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])
-    const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader()
-    let read = ''
-    while (!/^data: .*\n/m.test(read)) {
-      read += (await reader.read()).value ?? ''
+    const response = await fetch(`${world.url}/v1/events/stream?after=start&roomId=followed`, { headers: { Cookie: await signIn() } })
+    expect([response.status, response.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])
+    const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
+    let received = ''
+    while (!/^data: .*\n/m.test(received)) {
+      received += (await reader.read()).value ?? ''
     }
-    expect(read).toContain('followed')
+    expect(received).toContain('followed')
     await reader.cancel()
   })
 })

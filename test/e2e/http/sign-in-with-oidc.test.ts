@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
 import { createWorld, type World } from '../../support/world.js'
 
-type Answer = Awaited<ReturnType<World['anonymous']['get']>>
+type HttpResponse = Awaited<ReturnType<World['anonymous']['get']>>
 
 describe('OIDC sign-in', () => {
   let world: World
@@ -17,23 +17,24 @@ describe('OIDC sign-in', () => {
   })
 
   /** Formats the cookies as a browser would send them back. */
-  const cookiesOf = ({ headers }: Answer): string =>
+  const toCookieHeader = ({ headers }: HttpResponse): string =>
     [headers['set-cookie'] ?? []]
       .flat()
       .map((cookie) => cookie.split(';')[0]!)
       .filter((pair) => !pair.endsWith('='))
       .join('; ')
-  const begin = (to = '/rooms?status=active&q=a') => world.anonymous.get('/session/oidc').query({ to }).redirects(0).expect(302)
-  const comeBack = (address: URL, cookie: string) => world.anonymous.get(`${address.pathname}${address.search}`).set('Cookie', cookie)
+  const startSignIn = (to = '/rooms?status=active&q=a') => world.anonymous.get('/session/oidc').query({ to }).redirects(0).expect(302)
+  const followRedirect = (redirectUrl: URL, cookie: string) =>
+    world.anonymous.get(`${redirectUrl.pathname}${redirectUrl.search}`).set('Cookie', cookie)
 
   it('is advertised to the console as available', async () => {
     expect((await world.anonymous.get('/session').expect(200)).body.oidc).toBe(true)
   })
 
   it("starts a session with the token's scopes and returns to the original page", async () => {
-    const begun = await begin()
-    const address = new URL(begun.headers['location']!)
-    expect(Object.fromEntries(address.searchParams)).toMatchObject({
+    const signInResponse = await startSignIn()
+    const authorizationUrl = new URL(signInResponse.headers['location']!)
+    expect(Object.fromEntries(authorizationUrl.searchParams)).toMatchObject({
       response_type: 'code',
       client_id: 'console',
       redirect_uri: `${world.url}/session/oidc/callback`,
@@ -41,16 +42,20 @@ describe('OIDC sign-in', () => {
       audience: 'room-ledger',
       code_challenge_method: 'S256',
     })
-    expect(begun.headers['set-cookie']![0]).toMatch(/; Path=\/; Max-Age=\d{3}; HttpOnly; SameSite=Lax$/)
+    expect(signInResponse.headers['set-cookie']![0]).toMatch(/; Path=\/; Max-Age=\d{3}; HttpOnly; SameSite=Lax$/)
 
     const token = await issuer.token({ scope: 'rooms:read' })
-    const back = await comeBack(await issuer.signIn(address.href, token), cookiesOf(begun)).expect(200)
-    expect(back.text).toContain(`<meta http-equiv="refresh" content="0; url=${world.url}/rooms?status=active&amp;q=a">`)
-    const cookie = cookiesOf(back)
-    expect(back.headers['set-cookie']).toEqual(expect.arrayContaining([expect.stringMatching(/^room-ledger-session=.*SameSite=Strict$/)]))
-    // The secrets of this attempt have been cleared.
-    expect(back.headers['set-cookie']).toContainEqual(expect.stringMatching(/^[\w-]+=; .*Max-Age=0; .*SameSite=Lax$/))
-    expect(JSON.stringify([back.text, back.headers])).not.toContain(token)
+    const redirectResponse = await followRedirect(await issuer.signIn(authorizationUrl.href, token), toCookieHeader(signInResponse)).expect(
+      200,
+    )
+    expect(redirectResponse.text).toContain(`<meta http-equiv="refresh" content="0; url=${world.url}/rooms?status=active&amp;q=a">`)
+    const cookie = toCookieHeader(redirectResponse)
+    expect(redirectResponse.headers['set-cookie']).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^room-ledger-session=.*SameSite=Strict$/)]),
+    )
+    // The cookie that stored the secrets of this sign-in attempt has been cleared.
+    expect(redirectResponse.headers['set-cookie']).toContainEqual(expect.stringMatching(/^[\w-]+=; .*Max-Age=0; .*SameSite=Lax$/))
+    expect(JSON.stringify([redirectResponse.text, redirectResponse.headers])).not.toContain(token)
     const { body } = await world.anonymous.get('/session').set('Cookie', cookie).expect(200)
     expect(body.user).toMatchObject({ kind: 'oidc', id: 'ann', scopes: ['rooms:read'] })
     await world.anonymous.get('/v1/rooms').set('Cookie', cookie).expect(200)
@@ -69,44 +74,50 @@ describe('OIDC sign-in', () => {
   ])('authenticates the client when the issuer advertises %s', async (_, announced, taken) => {
     Object.assign(issuer.state, { announced, taken })
     await world.restart()
-    const begun = await begin()
-    await comeBack(await issuer.signIn(begun.headers['location']!, await issuer.token()), cookiesOf(begun)).expect(200)
+    const signInResponse = await startSignIn()
+    await followRedirect(
+      await issuer.signIn(signInResponse.headers['location']!, await issuer.token()),
+      toCookieHeader(signInResponse),
+    ).expect(200)
   })
 
   it('does not create a session for a different browser, a wrong state parameter, or a reused code', async () => {
-    const begun = await begin()
-    const address = await issuer.signIn(begun.headers['location']!, await issuer.token())
-    const otherState = new URL(address)
-    otherState.searchParams.set('state', 'guessed')
-    const refused = [
-      await comeBack(address, ''),
-      await comeBack(address, cookiesOf(await begin())),
-      await comeBack(otherState, cookiesOf(begun)),
+    const signInResponse = await startSignIn()
+    const redirectUrl = await issuer.signIn(signInResponse.headers['location']!, await issuer.token())
+    const wrongStateUrl = new URL(redirectUrl)
+    wrongStateUrl.searchParams.set('state', 'guessed')
+    const rejections = [
+      await followRedirect(redirectUrl, ''),
+      await followRedirect(redirectUrl, toCookieHeader(await startSignIn())),
+      await followRedirect(wrongStateUrl, toCookieHeader(signInResponse)),
     ]
-    await comeBack(address, cookiesOf(begun)).expect(200)
-    refused.push(await comeBack(address, cookiesOf(begun)))
-    for (const answer of refused) {
-      expect([answer.status, answer.headers['content-type'], cookiesOf(answer)]).toEqual([401, 'text/html; charset=utf-8', ''])
-      expect(answer.text).toContain('Sign-in failed.')
-      expect(answer.text).not.toContain('http-equiv')
+    await followRedirect(redirectUrl, toCookieHeader(signInResponse)).expect(200)
+    rejections.push(await followRedirect(redirectUrl, toCookieHeader(signInResponse)))
+    for (const response of rejections) {
+      expect([response.status, response.headers['content-type'], toCookieHeader(response)]).toEqual([401, 'text/html; charset=utf-8', ''])
+      expect(response.text).toContain('Sign-in failed.')
+      expect(response.text).not.toContain('http-equiv')
     }
   })
 
   it.each([
     ['has the wrong audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
     ['is opaque', () => 'opaque', 'not a JWT'],
-  ])('explains the failure when the access token %s', async (_, make, reason) => {
-    const begun = await begin()
-    const back = await comeBack(await issuer.signIn(begun.headers['location']!, await make()), cookiesOf(begun)).expect(401)
-    expect([back.text, cookiesOf(back)]).toEqual([expect.stringContaining(reason), ''])
+  ])('explains the failure when the access token %s', async (_, createToken, reason) => {
+    const signInResponse = await startSignIn()
+    const redirectResponse = await followRedirect(
+      await issuer.signIn(signInResponse.headers['location']!, await createToken()),
+      toCookieHeader(signInResponse),
+    ).expect(401)
+    expect([redirectResponse.text, toCookieHeader(redirectResponse)]).toEqual([expect.stringContaining(reason), ''])
   })
 
   it("reports that the user declined to sign in, and escapes the issuer's error message", async () => {
-    const begun = await begin()
-    const state = new URL(begun.headers['location']!).searchParams.get('state')!
-    const address = new URL(`${world.url}/session/oidc/callback`)
-    address.search = String(new URLSearchParams({ error: '<script>alert(1)</script>', state }))
-    const { text } = await comeBack(address, cookiesOf(begun)).expect(401)
+    const signInResponse = await startSignIn()
+    const state = new URL(signInResponse.headers['location']!).searchParams.get('state')!
+    const redirectUrl = new URL(`${world.url}/session/oidc/callback`)
+    redirectUrl.search = String(new URLSearchParams({ error: '<script>alert(1)</script>', state }))
+    const { text } = await followRedirect(redirectUrl, toCookieHeader(signInResponse)).expect(401)
     expect(text).toContain('&lt;script&gt;')
   })
 
@@ -123,7 +134,7 @@ describe('OIDC sign-in', () => {
     issuer.state.away = true
     await world.anonymous.get('/session/oidc').expect(503)
     issuer.state.away = false
-    await begin()
+    await startSignIn()
   })
 
   it('is not offered without a client ID', async () => {

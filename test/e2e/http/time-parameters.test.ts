@@ -23,12 +23,12 @@ describe("the API's time parameters", () => {
   afterAll(() => world.close())
 
   it('accept Unix milliseconds and Python timestamps, and reject Unix seconds, on every route', async () => {
-    const python = now.toISOString().replace('T', '%20').replace('Z', '000+00:00')
+    const pythonTimestamp = now.toISOString().replace('T', '%20').replace('Z', '000+00:00')
     expect(timeUrls.length).toBeGreaterThan(25)
 
     for (const url of timeUrls) {
       const [inMilliseconds, fromPython, inSeconds] = await Promise.all(
-        [now.getTime(), python, Math.floor(now.getTime() / 1000)].map((time) => world.api('get', `${url}${time}`)),
+        [now.getTime(), pythonTimestamp, Math.floor(now.getTime() / 1000)].map((time) => world.api('get', `${url}${time}`)),
       )
       expect([url, inMilliseconds.status, fromPython.status, inSeconds.status]).toEqual([url, 200, 200, 400])
     }
@@ -62,7 +62,10 @@ describe("the API's time parameters", () => {
     expect(await readSeconds('from=2025-03-02&zone=+08:00')).toBe(3 * 3600)
   })
 
-  it.each(['from=2025-02-30&zone=UTC', 'from=2025-03-01&zone=Nowhere', 'from=2025-03-01&zone=UTC&zone=UTC'])('reject %s', async (query) => {
-    await world.api('get', `/v1/broadcasts/summary?${query}`).expect(400)
-  })
+  it.each(['from=2025-02-30&zone=UTC', 'from=2025-03-01&zone=Nowhere', 'from=2025-03-01&zone=UTC&zone=UTC'])(
+    'reject the invalid date or zone in %s',
+    async (query) => {
+      await world.api('get', `/v1/broadcasts/summary?${query}`).expect(400)
+    },
+  )
 })

@@ -3,8 +3,8 @@ import { openCollector, type Collector, type SentSpan } from '../../support/coll
 import { stepsIn } from '../../support/steps.js'
 import { adminAccount, createWorld, secretKey, token, type World } from '../../support/world.js'
 
-const command = 'PUT /v1/rooms/:roomId/owner'
-const vendorCall = 'POST /v4/live_engine_http_srv/change_room_owner'
+const commandSpanName = 'PUT /v1/rooms/:roomId/owner'
+const vendorSpanName = 'POST /v4/live_engine_http_srv/change_room_owner'
 
 describe('tracing', () => {
   let collector: Collector
@@ -32,12 +32,12 @@ describe('tracing', () => {
   }
 
   it('links the trace of a callback to the trace of its command', async () => {
-    const { operation, named, callback } = await changeOwner()
-    const { traceId, spanId } = named(command)
+    const { operation, named: findSpan, callback } = await changeOwner()
+    const { traceId, spanId } = findSpan(commandSpanName)
     expect(traceId).toBe(operation)
-    expect(named(vendorCall)).toMatchObject({ traceId, parentSpanId: spanId })
+    expect(findSpan(vendorSpanName)).toMatchObject({ traceId, parentSpanId: spanId })
     // OpenTelemetry's conventions require these attributes on HTTP client spans.
-    const attributes = Object.fromEntries(named(vendorCall).attributes.map(({ key, value }) => [key, Object.values(value)[0]]))
+    const attributes = Object.fromEntries(findSpan(vendorSpanName).attributes.map(({ key, value }) => [key, Object.values(value)[0]]))
     const { hostname, port, pathname } = new URL(String(attributes['url.full']))
     expect(pathname).toBe('/v4/live_engine_http_srv/change_room_owner')
     expect([hostname, port]).toEqual(['127.0.0.1', expect.stringMatching(/^\d+$/)])
@@ -50,13 +50,13 @@ describe('tracing', () => {
   })
 
   it("adds a command to the caller's trace and links the callback to that trace", async () => {
-    const [caller, parent] = ['0af7651916cd43dd8448eb211c80319c', 'b7ad6b7169203331']
-    const { spans, named, callback } = await changeOwner({ traceparent: `00-${caller}-${parent}-01` })
-    const { spanId } = named(command)
-    expect(named(command)).toMatchObject({ traceId: caller, parentSpanId: parent })
-    expect(named(vendorCall)).toMatchObject({ traceId: caller, parentSpanId: spanId })
-    const linked = spans.find((span) => span.spanId === callback.links![0]!.spanId)
-    expect(linked?.links).toMatchObject([{ traceId: caller, spanId }])
+    const [callerTraceId, callerSpanId] = ['0af7651916cd43dd8448eb211c80319c', 'b7ad6b7169203331']
+    const { spans, named: findSpan, callback } = await changeOwner({ traceparent: `00-${callerTraceId}-${callerSpanId}-01` })
+    const { spanId } = findSpan(commandSpanName)
+    expect(findSpan(commandSpanName)).toMatchObject({ traceId: callerTraceId, parentSpanId: callerSpanId })
+    expect(findSpan(vendorSpanName)).toMatchObject({ traceId: callerTraceId, parentSpanId: spanId })
+    const linkedSpan = spans.find((span) => span.spanId === callback.links![0]!.spanId)
+    expect(linkedSpan?.links).toMatchObject([{ traceId: callerTraceId, spanId }])
   })
 
   it('links a callback to its command across a restart', async () => {
@@ -65,11 +65,11 @@ describe('tracing', () => {
     await steps.faults({ callbacks: { drop: 1 } })
     await steps.giveTo('traced', 'ben').expect(202)
     await world.restart()
-    const changed = { RoomId: 'traced', OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben', EventTime: Date.now() }
-    const body = { CallbackCommand: 'Live.CallbackAfterChangeOwner', Operator_Account: adminAccount, ...changed }
+    const ownerChange = { RoomId: 'traced', OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben', EventTime: Date.now() }
+    const body = { CallbackCommand: 'Live.CallbackAfterChangeOwner', Operator_Account: adminAccount, ...ownerChange }
     await world.callback(body, { query: { OptPlatform: 'RESTAPI' } }).expect(200)
     await world.close()
-    const { traceId, spanId } = collector.spans().find(({ name }) => name === command)!
+    const { traceId, spanId } = collector.spans().find(({ name }) => name === commandSpanName)!
     expect(collector.spans().at(-1)).toMatchObject({ name: 'POST /callbacks/live', links: [{ traceId, spanId }] })
   })
 })

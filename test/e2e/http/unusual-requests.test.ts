@@ -4,8 +4,8 @@ import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** Keys that every object inherits. Writing through one of them would pollute the prototype of all objects. */
-const natural = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty']
-const at = 1_774_546_156_000
+const inheritedKeys = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty']
+const eventTime = 1_774_546_156_000
 
 describe('the API, given an unusual request', () => {
   let world: World
@@ -17,10 +17,10 @@ describe('the API, given an unusual request', () => {
   })
   afterAll(() => world.close())
   /** Checks that no request has polluted `Object.prototype`, and that the service still works. */
-  const isUnharmed = async (): Promise<boolean> =>
+  const isHealthyAndUnpolluted = async (): Promise<boolean> =>
     Object.keys(Object.prototype).length === 0 && !('polluted' in {}) && (await world.api('get', '/v1/rooms/stands')).status === 200
-  const credential = (): string => (world.api('get', '/') as unknown as { header: Record<string, string> }).header['Authorization']!
-  const get = (path: string) => getRaw(world.url, path, { Authorization: credential() })
+  const getAuthorization = (): string => (world.api('get', '/') as unknown as { header: Record<string, string> }).header['Authorization']!
+  const get = (path: string) => getRaw(world.url, path, { Authorization: getAuthorization() })
 
   describe('with a room ID in the path', () => {
     it.each([
@@ -56,7 +56,7 @@ describe('the API, given an unusual request', () => {
       for (const method of ['GET', 'DELETE']) {
         const { status, head, body } = await sendRaw(
           world.url,
-          `${method} /v1/rooms/${id} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nAuthorization: ${credential()}\r\n\r\n`,
+          `${method} /v1/rooms/${id} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nAuthorization: ${getAuthorization()}\r\n\r\n`,
         )
         expect([status, JSON.parse(body).type]).toEqual([400, '/problems/invalid-request'])
         expect(head.toLowerCase()).not.toContain('evil')
@@ -64,7 +64,7 @@ describe('the API, given an unusual request', () => {
       }
     })
 
-    it('rejects a very long ID without looking it up', async () => {
+    it('responds to a very long ID with a client error', async () => {
       for (const length of [513, 8_000]) {
         expect([400, 404, 414]).toContain((await get(`/v1/rooms/${'x'.repeat(length)}`)).status)
       }
@@ -78,14 +78,14 @@ describe('the API, given an unusual request', () => {
         '/docs//etc/passwd',
       ]) {
         const { status, body } = await get(path)
-        expect([path, status]).toEqual([path, expect.toSatisfy((one: number) => one >= 400 && one < 500)])
+        expect([path, status]).toEqual([path, expect.toSatisfy((code: number) => code >= 400 && code < 500)])
         expect(body).not.toMatch(/root:|dependencies/)
       }
     })
 
     it('does not let a line break inject a response header', async () => {
       const { status, head } = await getRaw(world.url, '/v1/rooms/stands', {
-        Authorization: credential(),
+        Authorization: getAuthorization(),
         'X-Request-Id': 'a%0d%0aevil: 1',
         'If-None-Match': '"%0d%0aevil: 1"',
       })
@@ -95,41 +95,41 @@ describe('the API, given an unusual request', () => {
   })
 
   describe('with a property name from Object.prototype', () => {
-    const poisonous = (key: string) => `"${key}":{"polluted":true,"prototype":{"polluted":true}}`
+    const buildPollutingField = (key: string) => `"${key}":{"polluted":true,"prototype":{"polluted":true}}`
 
-    it.each(natural)('rejects %s at any depth of a command body and names it in the error', async (key) => {
+    it.each(inheritedKeys)('rejects %s at any depth of a command body with 400', async (key) => {
       const bodies: readonly (readonly ['post' | 'patch' | 'put' | 'delete', string, string])[] = [
-        ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke",${poisonous(key)}}`],
-        ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke","category":[{${poisonous(key)}}]}`],
-        ['patch', '/v1/rooms/stands', `{"roomName":"x",${poisonous(key)}}`],
-        ['put', '/v1/rooms/stands/owner', `{"newOwner":"ben",${poisonous(key)}}`],
-        ['delete', '/v1/rooms/stands', `{${poisonous(key)}}`],
-        ['post', '/v1/rooms/stands/reconcile', `{${poisonous(key)}}`],
+        ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke",${buildPollutingField(key)}}`],
+        ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke","category":[{${buildPollutingField(key)}}]}`],
+        ['patch', '/v1/rooms/stands', `{"roomName":"x",${buildPollutingField(key)}}`],
+        ['put', '/v1/rooms/stands/owner', `{"newOwner":"ben",${buildPollutingField(key)}}`],
+        ['delete', '/v1/rooms/stands', `{${buildPollutingField(key)}}`],
+        ['post', '/v1/rooms/stands/reconcile', `{${buildPollutingField(key)}}`],
       ]
       for (const [method, path, body] of bodies) {
-        const answer = await world.api(method, path).set('Content-Type', 'application/json').send(body)
-        expect([method, path, answer.status, answer.body.type]).toEqual([method, path, 400, '/problems/invalid-request'])
+        const response = await world.api(method, path).set('Content-Type', 'application/json').send(body)
+        expect([method, path, response.status, response.body.type]).toEqual([method, path, 400, '/problems/invalid-request'])
       }
       expect(await steps.truth('poisoned')).toBeUndefined()
-      expect(await isUnharmed()).toBe(true)
+      expect(await isHealthyAndUnpolluted()).toBe(true)
     })
 
-    it.each(natural)('ignores %s anywhere in a callback', async (key) => {
+    it.each(inheritedKeys)('ignores %s anywhere in a callback', async (key) => {
       const RoomId = `callback ${key}`
-      const body = `{"CallbackCommand":"Live.CallbackAfterCreateRoom","Operator_Account":"anna",${poisonous(key)},"EventTime":${at},
-        "RoomInfo":{"RoomId":"${RoomId}","RoomName":"Name","RoomType":"Live","Owner_Account":"anna","CreateTime":${at / 1000},${poisonous(key)}}}`
+      const body = `{"CallbackCommand":"Live.CallbackAfterCreateRoom","Operator_Account":"anna",${buildPollutingField(key)},"EventTime":${eventTime},
+        "RoomInfo":{"RoomId":"${RoomId}","RoomName":"Name","RoomType":"Live","Owner_Account":"anna","CreateTime":${eventTime / 1000},${buildPollutingField(key)}}}`
       await world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }).expect(200)
       const room = await steps.room(RoomId)
       expect(room).toMatchObject({ roomId: RoomId, owner: 'anna', status: 'active' })
       expect(JSON.stringify(room)).not.toContain('polluted')
-      expect(await isUnharmed()).toBe(true)
+      expect(await isHealthyAndUnpolluted()).toBe(true)
     })
 
-    it.each(natural)('treats %s as an ordinary metadata key when setting, reading, publishing, and deleting it', async (Key) => {
+    it.each(inheritedKeys)('treats %s as an ordinary metadata key when setting, reading, publishing, and deleting it', async (Key) => {
       const RoomId = `metadata ${Key}`
-      const send = (command: string, more: object, EventTime: number) =>
-        world.callback({ CallbackCommand: `Live.${command}`, Operator_Account: 'anna', RoomId, EventTime, ...more }).expect(200)
-      const entries = async (): Promise<[string, unknown][]> => Object.entries((await steps.room(RoomId)).metadata)
+      const send = (command: string, fields: object, EventTime: number) =>
+        world.callback({ CallbackCommand: `Live.${command}`, Operator_Account: 'anna', RoomId, EventTime, ...fields }).expect(200)
+      const getMetadataEntries = async (): Promise<[string, unknown][]> => Object.entries((await steps.room(RoomId)).metadata)
       await send(
         'CallbackAfterSetMetadata',
         {
@@ -138,25 +138,25 @@ describe('the API, given an unusual request', () => {
             { Key: 'plain', Value: 'b' },
           ],
         },
-        at,
+        eventTime,
       )
-      expect(await entries()).toEqual(
+      expect(await getMetadataEntries()).toEqual(
         expect.arrayContaining([
           [Key, 'polluted'],
           ['plain', 'b'],
         ]),
       )
-      await send('CallbackAfterDelMetadata', { Keys: [Key] }, at + 1000)
-      expect(await entries()).toEqual([['plain', 'b']])
+      await send('CallbackAfterDelMetadata', { Keys: [Key] }, eventTime + 1000)
+      expect(await getMetadataEntries()).toEqual([['plain', 'b']])
       const changes = (await steps.history(RoomId)).flatMap((entry: { changes: { field: string }[] }) => entry.changes)
       expect(JSON.stringify(changes)).toContain(Key)
-      expect(await isUnharmed()).toBe(true)
+      expect(await isHealthyAndUnpolluted()).toBe(true)
     })
 
-    it.each(natural)('accepts %s as a room ID, an account, and an Idempotency-Key', async (name) => {
-      const made = await steps.create(name, { owner: name }).set('Prefer', 'wait=10').set('Idempotency-Key', name).expect(200)
-      const again = await steps.create(name, { owner: name }).set('Idempotency-Key', name)
-      expect(again.body.operationId).toBe(made.body.operationId)
+    it.each(inheritedKeys)('accepts %s as a room ID, an account, and an Idempotency-Key', async (name) => {
+      const creation = await steps.create(name, { owner: name }).set('Prefer', 'wait=10').set('Idempotency-Key', name).expect(200)
+      const retry = await steps.create(name, { owner: name }).set('Idempotency-Key', name)
+      expect(retry.body.operationId).toBe(creation.body.operationId)
       await steps.giveTo(name, 'ben').set('Prefer', 'wait=10').expect(200)
       expect(await steps.room(name)).toMatchObject({ roomId: name, owner: 'ben' })
       expect((await steps.owners(name)).items.map(({ to }: { to: string }) => to)).toEqual([name, 'ben'])
@@ -164,7 +164,7 @@ describe('the API, given an unusual request', () => {
       expect((await world.api('get', `/v1/rooms?owner=ben&q=${name}`).expect(200)).body.items).toHaveLength(1)
     })
 
-    it.each(natural)('rejects or ignores %s as a query parameter', async (key) => {
+    it.each(inheritedKeys)('rejects %s as a query parameter', async (key) => {
       for (const query of [`${key}=1`, `${key}[polluted]=1`, `${key}.polluted=1`]) {
         expect([query, (await world.api('get', `/v1/rooms?${query}`)).status]).toEqual([query, 400])
       }

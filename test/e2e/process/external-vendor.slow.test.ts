@@ -31,43 +31,43 @@ describe('the service process with an external vendor', () => {
     await store.close()
   })
 
-  const startWith = async (more: Readonly<Record<string, string>> = {}) => {
-    const program = start({ ...env, ...more })
+  const startWith = async (overrides: Readonly<Record<string, string>> = {}) => {
+    const program = start({ ...env, ...overrides })
     const url = await urlOf(program)
     sandbox.setCallback(`${url}/callbacks/live`, token)
     return { program, url }
   }
   const call: Caller = (...args) => callWith(secret)(...args)
-  const faults = (body: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) })
+  const setFaults = (body: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) })
   const create = async (url: string, roomId: string) => {
-    const made = await call(`${url}/v1/rooms`, 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna' }, { Prefer: 'wait=10' })
-    expect(made.status).toBe(200)
+    const response = await call(`${url}/v1/rooms`, 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna' }, { Prefer: 'wait=10' })
+    expect(response.status).toBe(200)
   }
-  const operationsOf = async (url: string, roomId: string) => (await call(`${url}/v1/rooms/${roomId}/operations`, 'GET')).body.items
+  const listOperations = async (url: string, roomId: string) => (await call(`${url}/v1/rooms/${roomId}/operations`, 'GET')).body.items
 
   it('responds to all waiting requests and exits with code 0 promptly on SIGTERM, even if the vendor hangs', async () => {
     const { program, url } = await startWith()
     for (const roomId of ['held', 'hanging']) {
       await create(url, roomId)
     }
-    await faults({ drop: 1 })
-    const held = call(`${url}/v1/rooms/held/owner`, 'PUT', { newOwner: 'ben' }, { Prefer: 'wait=30' })
+    await setFaults({ drop: 1 })
+    const waitingRequest = call(`${url}/v1/rooms/held/owner`, 'PUT', { newOwner: 'ben' }, { Prefer: 'wait=30' })
     await eventually(
-      () => operationsOf(url, 'held'),
+      () => listOperations(url, 'held'),
       ([{ status }]) => status === 'accepted',
     )
-    await faults({ timeout: 1 })
-    const hanging = call(`${url}/v1/rooms/hanging`, 'DELETE')
+    await setFaults({ timeout: 1 })
+    const hangingRequest = call(`${url}/v1/rooms/hanging`, 'DELETE')
     await eventually(
-      () => operationsOf(url, 'hanging'),
+      () => listOperations(url, 'hanging'),
       ([{ kind }]) => kind === 'destroy-room',
     )
-    const asked = performance.now()
+    const signaledAt = performance.now()
     program.kill('SIGTERM')
-    expect(await held).toMatchObject({ status: 202, body: { status: 'accepted' } })
-    expect(await hanging).toMatchObject({ status: 202, body: { status: 'unresolved' } })
+    expect(await waitingRequest).toMatchObject({ status: 202, body: { status: 'accepted' } })
+    expect(await hangingRequest).toMatchObject({ status: 202, body: { status: 'unresolved' } })
     expect(await program.ended).toMatchObject({ code: 0, signal: null })
-    expect(performance.now() - asked).toBeLessThan(10_000)
+    expect(performance.now() - signaledAt).toBeLessThan(10_000)
     expect(program.output()).not.toContain(secretKey)
     expect(program.output()).not.toContain(token)
   })
@@ -78,7 +78,7 @@ describe('the service process with an external vendor', () => {
       await create(first.url, roomId)
     }
     await sandbox.idle()
-    const acknowledged: number[] = []
+    const acknowledgedTimes: number[] = []
     const rename = async (url: string, EventTime: number): Promise<boolean> => {
       const CallbackCommand = 'Live.CallbackAfterUpdateRoomInfo'
       const RequestTime = String(Math.floor(Date.now() / 1000))
@@ -99,51 +99,51 @@ describe('the service process with an external vendor', () => {
         () => false,
       )
     }
-    const begin = Date.now()
-    const killed = new AbortController()
-    const streams = [0, 1, 2, 3].map(async (lane) => {
-      // Each callback is sent again at the end.
-      for (let i = lane; !killed.signal.aborted; i += 4, await delay(10)) {
-        if (await rename(first.url, begin + i)) {
-          acknowledged.push(begin + i)
+    const startedAt = Date.now()
+    const senderController = new AbortController()
+    const senders = [0, 1, 2, 3].map(async (lane) => {
+      // Every acknowledged callback is sent again after the restart, to check that it is stored only once.
+      for (let i = lane; !senderController.signal.aborted; i += 4, await delay(10)) {
+        if (await rename(first.url, startedAt + i)) {
+          acknowledgedTimes.push(startedAt + i)
         }
       }
     })
 
-    await faults({ acceptThenTimeout: 1, drop: 1 })
-    const done = call(`${first.url}/v1/rooms/done/owner`, 'PUT', { newOwner: 'ben' }).catch(() => undefined)
+    await setFaults({ acceptThenTimeout: 1, drop: 1 })
+    const appliedCommand = call(`${first.url}/v1/rooms/done/owner`, 'PUT', { newOwner: 'ben' }).catch(() => undefined)
     await eventually(
       () => Promise.resolve(sandbox.deliveries()),
       (deliveries) => deliveries.some(({ roomId, status }) => roomId === 'done' && status === 'dropped'),
     )
-    await faults({ timeout: 1, drop: 1 })
-    const undone = call(`${first.url}/v1/rooms/undone`, 'DELETE').catch(() => undefined)
+    await setFaults({ timeout: 1, drop: 1 })
+    const unappliedCommand = call(`${first.url}/v1/rooms/undone`, 'DELETE').catch(() => undefined)
     await eventually(
-      () => operationsOf(first.url, 'undone'),
+      () => listOperations(first.url, 'undone'),
       ([{ kind, status }]) => kind === 'destroy-room' && status === 'requested',
     )
-    expect((await operationsOf(first.url, 'done'))[0].status).toBe('requested')
+    expect((await listOperations(first.url, 'done'))[0].status).toBe('requested')
     await eventually(
-      () => Promise.resolve(acknowledged.length),
+      () => Promise.resolve(acknowledgedTimes.length),
       (count) => count > 20,
     )
     first.program.kill('SIGKILL')
     await first.program.ended
-    killed.abort()
-    await Promise.all([...streams, done, undone])
+    senderController.abort()
+    await Promise.all([...senders, appliedCommand, unappliedCommand])
 
-    await faults({})
+    await setFaults({})
     const second = await startWith({ LIVE_TIMEOUT_MS: '500' })
-    const endOf = async (roomId: string) =>
+    const waitForOutcome = async (roomId: string) =>
       eventually(
-        async () => (await operationsOf(second.url, roomId))[0],
+        async () => (await listOperations(second.url, roomId))[0],
         ({ status }) => status === 'confirmed' || status === 'rejected',
       )
-    expect(await endOf('done')).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-    expect(await endOf('undone')).toMatchObject({ status: 'rejected', confirmation: null })
-    const room = async (roomId: string) => (await call(`${second.url}/v1/rooms/${roomId}`, 'GET')).body
-    expect(await room('done')).toMatchObject({ owner: 'ben', status: 'active', pendingOperations: [] })
-    expect(await room('undone')).toMatchObject({ owner: 'anna', status: 'active', pendingOperations: [] })
+    expect(await waitForOutcome('done')).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(await waitForOutcome('undone')).toMatchObject({ status: 'rejected', confirmation: null })
+    const getRoom = async (roomId: string) => (await call(`${second.url}/v1/rooms/${roomId}`, 'GET')).body
+    expect(await getRoom('done')).toMatchObject({ owner: 'ben', status: 'active', pendingOperations: [] })
+    expect(await getRoom('undone')).toMatchObject({ owner: 'anna', status: 'active', pendingOperations: [] })
     // No command was sent twice, so the vendor carried out each one at most once.
     expect(
       sandbox
@@ -152,7 +152,7 @@ describe('the service process with an external vendor', () => {
         .map(({ command }) => command),
     ).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterCreateRoom', 'Live.CallbackAfterChangeOwner'])
 
-    for (const time of acknowledged) {
+    for (const time of acknowledgedTimes) {
       expect(await rename(second.url, time)).toBe(true)
     }
     const times: number[] = []
@@ -165,22 +165,22 @@ describe('the service process with an external vendor', () => {
       cursor = `&cursor=${body.nextCursor}`
     }
     expect(new Set(times).size).toBe(times.length)
-    expect(acknowledged.filter((time) => !times.includes(time))).toEqual([])
-    expect((await room('busy')).info.roomName).toBe(String(Math.max(...times)))
+    expect(acknowledgedTimes.filter((time) => !times.includes(time))).toEqual([])
+    expect((await getRoom('busy')).info.roomName).toBe(String(Math.max(...times)))
   })
 
-  const stays = async (url: string, refused: Program, code: number) => {
-    expect(await refused.ended).toMatchObject({ code })
-    expect(refused.stderr()).not.toMatch(/^\s+at /m)
+  const expectOnlySecondProcessFails = async (url: string, secondProcess: Program, code: number) => {
+    expect(await secondProcess.ended).toMatchObject({ code })
+    expect(secondProcess.stderr()).not.toMatch(/^\s+at /m)
     expect((await call(`${url}/v1/rooms/mine`, 'GET')).body).toMatchObject({ owner: 'anna' })
   }
 
   it('keeps running when a second process tries to use the same port and fails', async () => {
     const { url } = await startWith()
     await create(url, 'mine')
-    const ownFile = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(folder(), 'second.db')}` }
-    const second = start({ ...env, ...ownFile, DATA_DIR: join(folder(), 'second'), PORT: new URL(url).port })
-    await stays(url, second, 78)
+    const separateStoreEnv = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(folder(), 'second.db')}` }
+    const second = start({ ...env, ...separateStoreEnv, DATA_DIR: join(folder(), 'second'), PORT: new URL(url).port })
+    await expectOnlySecondProcessFails(url, second, 78)
     expect(second.stderr()).toMatch(new RegExp(`^Port ${new URL(url).port} .* set PORT .*\\.\n$`))
   })
 
@@ -190,7 +190,7 @@ describe('the service process with an external vendor', () => {
       const { url } = await startWith()
       await create(url, 'mine')
       const second = start({ ...env, DATA_DIR: join(folder(), 'other') })
-      await stays(url, second, 1)
+      await expectOnlySecondProcessFails(url, second, 1)
       expect(second.stderr()).toMatch(/room-ledger\.db is in use by another process/)
     })
   }

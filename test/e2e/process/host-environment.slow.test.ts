@@ -12,25 +12,25 @@ import { type Program } from '../../support/program.js'
 import { startedPrograms } from '../../support/started-programs.js'
 
 const { start, folder } = startedPrograms()
-const namesOf = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
+const parseReportedVariables = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
 
 describe('the service, when checking settings against the file system and network at startup', () => {
   it('reports missing files and invalid hosts in the same message as malformed settings', async () => {
     const { file } = await writeKey(folder())
-    const key = join(folder(), 'key.pem')
-    await writeFile(key, 'no key')
+    const keyFile = join(folder(), 'key.pem')
+    await writeFile(keyFile, 'no key')
     const program = start({
       ...settingsFor(folder()),
       HOST: 'no-such-host.invalid',
       API_KEYS_FILE: join(folder(), 'none.json'),
-      AUDIT_SIGNING_KEY_FILE: key,
+      AUDIT_SIGNING_KEY_FILE: keyFile,
       AUDIT_CHECKPOINT_SINK: join(file, 'sink'),
       DATA_DIR: join(file, 'data'),
       EVENT_STORE_URL: `sqlite:${join(file, 'ledger.db')}`,
       RECONCILE_RATE: 'fast',
     })
     expect(await program.ended).toMatchObject({ code: 78 })
-    expect(namesOf(program).toSorted()).toEqual([
+    expect(parseReportedVariables(program).toSorted()).toEqual([
       'API_KEYS_FILE',
       'AUDIT_CHECKPOINT_SINK',
       'AUDIT_SIGNING_KEY_FILE',
@@ -43,29 +43,34 @@ describe('the service, when checking settings against the file system and networ
 
   it.runIf(process.platform === 'linux')('reports paths that even root cannot write to', async () => {
     await writeKey(folder())
-    const nowhere = join(folder(), 'nowhere')
-    await symlink(join(folder(), 'gone'), nowhere)
+    const danglingLink = join(folder(), 'nowhere')
+    await symlink(join(folder(), 'gone'), danglingLink)
     const program = start({
       ...settingsFor(folder()),
       DATA_DIR: '/proc/room-ledger',
       EVENT_STORE_URL: `sqlite:${folder()}`,
-      AUDIT_SIGNING_KEY_FILE: join(nowhere, 'key.pem'),
+      AUDIT_SIGNING_KEY_FILE: join(danglingLink, 'key.pem'),
       AUDIT_CHECKPOINT_SINK: '/proc',
     })
     expect(await program.ended).toMatchObject({ code: 78 })
-    expect(namesOf(program).toSorted()).toEqual(['AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL'])
+    expect(parseReportedVariables(program).toSorted()).toEqual([
+      'AUDIT_CHECKPOINT_SINK',
+      'AUDIT_SIGNING_KEY_FILE',
+      'DATA_DIR',
+      'EVENT_STORE_URL',
+    ])
   })
 
   it('refuses to create a new ledger in a data directory from an earlier release, and explains how to open the existing ledger', async () => {
     execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', folder()])
     const settings = { PORT: '0', DATA_DIR: 'kept' }
-    const refused = start(settings)
-    expect(await refused.ended).toMatchObject({ code: 78 })
-    const [, store] = /EVENT_STORE_URL names no ledger yet .* set EVENT_STORE_URL=(\S+)\. /.exec(refused.stderr())!
+    const failedProgram = start(settings)
+    expect(await failedProgram.ended).toMatchObject({ code: 78 })
+    const [, store] = /EVENT_STORE_URL names no ledger yet .* set EVENT_STORE_URL=(\S+)\. /.exec(failedProgram.stderr())!
     expect(existsSync(join(folder(), 'kept', 'room-ledger.db'))).toBe(false)
-    const opened = start({ ...settings, EVENT_STORE_URL: store! })
-    await opened.shows(/\/stream\n/)
-    expect(opened.stdout()).not.toMatch(/was modified after it was closed/)
+    const runningProgram = start({ ...settings, EVENT_STORE_URL: store! })
+    await runningProgram.shows(/\/stream\n/)
+    expect(runningProgram.stdout()).not.toMatch(/was modified after it was closed/)
   })
 
   it('reports invalid settings before it starts a sandbox', async () => {
@@ -73,40 +78,40 @@ describe('the service, when checking settings against the file system and networ
     await writeFile(file, '')
     const program = start({ HOST: 'no-such-host.invalid', PORT: '0', DATA_DIR: join(file, 'data') })
     expect(await program.ended).toMatchObject({ code: 78 })
-    expect(namesOf(program).toSorted()).toEqual(['AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL', 'HOST'])
+    expect(parseReportedVariables(program).toSorted()).toEqual(['AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL', 'HOST'])
     expect(await readdir(folder())).toEqual(['file'])
   })
 
   it('starts with PORT=0 and receives callbacks, even if other programs immediately claim any port that it releases', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
-    const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
-    const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }
+    const [, sandboxUrl] = await program.shows(/Sandbox +(http\S+)/)
+    const { items } = (await (await fetch(`${sandboxUrl}/_sandbox/callbacks`)).json()) as { items: unknown[] }
     expect(items).toContainEqual(expect.objectContaining({ httpStatus: 200 }))
   })
 
   it.each(['PORT', 'SANDBOX_PORT'])('reports that the port in %s is in use and writes no files', async (variable) => {
-    const other = createServer().listen(0, '127.0.0.1')
-    await once(other, 'listening')
-    const port = String((other.address() as AddressInfo).port)
+    const otherServer = createServer().listen(0, '127.0.0.1')
+    await once(otherServer, 'listening')
+    const port = String((otherServer.address() as AddressInfo).port)
     const program = start({ PORT: '0', DATA_DIR: join(folder(), 'data'), [variable]: port })
     expect(await program.ended).toMatchObject({ code: 78 })
-    other.close()
+    otherServer.close()
     expect(program.stderr()).toMatch(new RegExp(`^Port ${port} .* set ${variable} .*\\.\n$`))
     expect(await readdir(folder())).toEqual([])
   })
 })
 
 describe.runIf(process.platform !== 'win32')('the service, when setting file permissions', () => {
-  /** Maps each path in the directory tree to its mode. A running service replaces files, so a file that vanishes after the listing has none. */
-  const modesIn = async (root: string): Promise<Record<string, string>> => {
+  /** Maps each path in the directory tree to its mode. Omits files that vanish after the listing, as a running service replaces files. */
+  const readFileModes = async (root: string): Promise<Record<string, string>> => {
     const names = ['', ...(await readdir(root, { recursive: true }))]
-    const found = names.map((name) => [name, statSync(join(root, name), { throwIfNoEntry: false })] as const)
-    return Object.fromEntries(found.flatMap(([name, stats]) => (stats ? [[name, (stats.mode & 0o777).toString(8)]] : [])))
+    const entries = names.map((name) => [name, statSync(join(root, name), { throwIfNoEntry: false })] as const)
+    return Object.fromEntries(entries.flatMap(([name, stats]) => (stats ? [[name, (stats.mode & 0o777).toString(8)]] : [])))
   }
-  const closed = async (root: string) => {
-    const modes = await modesIn(root)
-    const folders = ['', 'sink', 'derived']
-    expect(Object.entries(modes).filter(([name, mode]) => mode !== (folders.includes(name) ? '700' : '600'))).toEqual([])
+  const expectPrivateModes = async (root: string) => {
+    const modes = await readFileModes(root)
+    const directories = ['', 'sink', 'derived']
+    expect(Object.entries(modes).filter(([name, mode]) => mode !== (directories.includes(name) ? '700' : '600'))).toEqual([])
     return Object.keys(modes)
   }
   const startWithUmask = (mask: number, env: Record<string, string>): Program => {
@@ -119,42 +124,47 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
   }
 
   it("creates private files under umask 000, tightens the permissions of its own files, and leaves the user's files unchanged", async () => {
-    const data = join(folder(), 'data')
-    const env = { PORT: '0', DATA_DIR: data, AUDIT_CHECKPOINT_SINK: join(data, 'sink'), AUDIT_CHECKPOINT_INTERVAL_MS: '100' }
+    const dataDirectory = join(folder(), 'data')
+    const env = {
+      PORT: '0',
+      DATA_DIR: dataDirectory,
+      AUDIT_CHECKPOINT_SINK: join(dataDirectory, 'sink'),
+      AUDIT_CHECKPOINT_INTERVAL_MS: '100',
+    }
     const first = startWithUmask(0, env)
     await first.shows(/\/stream\n/)
-    const written = await eventually(
-      () => closed(data),
+    const writtenFiles = await eventually(
+      () => expectPrivateModes(dataDirectory),
       (names) => names.includes('sink/latest.txt') && names.includes('sandbox.json'),
     )
-    expect(written).toEqual(expect.arrayContaining(['room-ledger.db-wal', 'room-ledger.db-shm', 'audit-key.pem', 'sandbox-api-key']))
+    expect(writtenFiles).toEqual(expect.arrayContaining(['room-ledger.db-wal', 'room-ledger.db-shm', 'audit-key.pem', 'sandbox-api-key']))
     first.kill('SIGTERM')
     await first.ended
 
-    await chmod(data, 0o755)
-    const letter = join(data, 'letter.txt')
-    await writeFile(letter, '')
-    for (const file of [letter, join(data, 'room-ledger.db'), join(data, 'audit-key.pem')]) {
+    await chmod(dataDirectory, 0o755)
+    const userFile = join(dataDirectory, 'letter.txt')
+    await writeFile(userFile, '')
+    for (const file of [userFile, join(dataDirectory, 'room-ledger.db'), join(dataDirectory, 'audit-key.pem')]) {
       await chmod(file, 0o644)
     }
-    const again = startWithUmask(0, env)
-    await again.shows(/\/stream\n/)
-    expect((await modesIn(data))['letter.txt']).toBe('644')
-    await rm(letter)
-    await closed(data)
-    expect(again.stdout()).toMatch(/room-ledger\.db was accessible to other users \(mode 644\)\. Its mode is now 600/)
+    const second = startWithUmask(0, env)
+    await second.shows(/\/stream\n/)
+    expect((await readFileModes(dataDirectory))['letter.txt']).toBe('644')
+    await rm(userFile)
+    await expectPrivateModes(dataDirectory)
+    expect(second.stdout()).toMatch(/room-ledger\.db was accessible to other users \(mode 644\)\. Its mode is now 600/)
   })
 
   it("does not change the permissions of a shared data directory, but makes the ledger's own files private", async () => {
-    const shared = join(folder(), 'shared')
-    await mkdir(join(shared, 'of-others'), { recursive: true })
-    await writeFile(join(shared, 'certificate.pem'), '')
+    const sharedDirectory = join(folder(), 'shared')
+    await mkdir(join(sharedDirectory, 'of-others'), { recursive: true })
+    await writeFile(join(sharedDirectory, 'certificate.pem'), '')
     for (const name of ['', 'of-others', 'certificate.pem']) {
-      await chmod(join(shared, name), 0o755)
+      await chmod(join(sharedDirectory, name), 0o755)
     }
-    const program = start({ PORT: '0', DATA_DIR: shared })
+    const program = start({ PORT: '0', DATA_DIR: sharedDirectory })
     await program.shows(/\/stream\n/)
-    expect(await modesIn(shared)).toMatchObject({
+    expect(await readFileModes(sharedDirectory)).toMatchObject({
       '': '755',
       'of-others': '755',
       'certificate.pem': '755',
@@ -166,17 +176,17 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
 })
 
 describe('the sandbox of a service that listens on all interfaces', () => {
-  const outside = Object.values(networkInterfaces())
+  const externalIpAddress = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])
     .find(({ family, internal }) => family === 'IPv4' && !internal)?.address
 
-  it.runIf(outside)('is not reachable from other hosts when the service uses HOST=0.0.0.0', async () => {
+  it.runIf(externalIpAddress)('is not reachable from other hosts when the service uses HOST=0.0.0.0', async () => {
     const program = start({ PORT: '0', HOST: '0.0.0.0', SANDBOX_HOST: '0.0.0.0' })
     await program.shows(/\/stream\n/)
-    const [, service] = /Service\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
-    const [, sandbox] = /Sandbox\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
-    expect((await fetch(`http://${outside}:${service}/health/live`)).status).toBe(200)
-    await expect(fetch(`http://${outside}:${sandbox}/_sandbox/rooms`)).rejects.toThrow()
-    expect((await fetch(`http://127.0.0.1:${sandbox}/_sandbox/rooms`)).status).toBe(200)
+    const [, servicePort] = /Service\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
+    const [, sandboxPort] = /Sandbox\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
+    expect((await fetch(`http://${externalIpAddress}:${servicePort}/health/live`)).status).toBe(200)
+    await expect(fetch(`http://${externalIpAddress}:${sandboxPort}/_sandbox/rooms`)).rejects.toThrow()
+    expect((await fetch(`http://127.0.0.1:${sandboxPort}/_sandbox/rooms`)).status).toBe(200)
   })
 })

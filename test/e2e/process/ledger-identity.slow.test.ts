@@ -11,8 +11,8 @@ import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js
 
 const { start, folder } = startedPrograms()
 
-/** Expects exit code 78, and a message that has each of the variables at the start of a line. */
-const refusalOf = async (program: Program) => {
+/** Expects exit code 78 and no secrets in the output. Returns the error message and the names of the variables that it lists. */
+const expectSettingsError = async (program: Program) => {
   expect(await program.ended).toMatchObject({ code: 78 })
   expect(program.stdout()).toBe('')
   for (const secret of [secretKey, token]) {
@@ -23,63 +23,65 @@ const refusalOf = async (program: Program) => {
 
 describe('the service, when separating real data from sandbox data', () => {
   let vendor: Sandbox
-  let real: Record<string, string>
+  let productionEnv: Record<string, string>
   beforeEach(async () => {
     vendor = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
     await vendor.listen(0)
     await writeKey(folder())
-    real = settingsFor(folder(), vendor.url)
+    productionEnv = settingsFor(folder(), vendor.url)
   })
   afterEach(() => vendor.close())
   /** Starts and stops the service with a vendor, as `room-ledger serve` would. */
   const serveOnce = async (env: Record<string, string>): Promise<void> => (await startService({ ...env, LOG_LEVEL: 'fatal' })).stop()
-  const endOf = async (program: Program) => {
+  const stopProgram = async (program: Program) => {
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
   }
 
   it('does not fall back to the sandbox if only LIVE_BASE_URL is missing or misspelled', async () => {
-    const { LIVE_BASE_URL, ...rest } = real
-    const lost = await refusalOf(start(rest))
-    expect(lost.names).toEqual(['LIVE_BASE_URL'])
-    expect(lost.says).toContain('LIVE_SDK_APP_ID, LIVE_ADMIN_ACCOUNT, LIVE_SECRET_KEY, LIVE_CALLBACK_TOKEN')
-    const misspelt = await refusalOf(start({ ...rest, LIVE_BASEURL: LIVE_BASE_URL! }))
-    expect(misspelt.names).toEqual(['LIVE_BASE_URL', 'LIVE_BASEURL'])
-    expect(misspelt.says).toContain('Did you mean LIVE_BASE_URL?')
+    const { LIVE_BASE_URL, ...envWithoutBaseUrl } = productionEnv
+    const missing = await expectSettingsError(start(envWithoutBaseUrl))
+    expect(missing.names).toEqual(['LIVE_BASE_URL'])
+    expect(missing.says).toContain('LIVE_SDK_APP_ID, LIVE_ADMIN_ACCOUNT, LIVE_SECRET_KEY, LIVE_CALLBACK_TOKEN')
+    const misspelled = await expectSettingsError(start({ ...envWithoutBaseUrl, LIVE_BASEURL: LIVE_BASE_URL! }))
+    expect(misspelled.names).toEqual(['LIVE_BASE_URL', 'LIVE_BASEURL'])
+    expect(misspelled.says).toContain('Did you mean LIVE_BASE_URL?')
   })
 
   it('refuses to open a production ledger until the missing vendor settings are restored', async () => {
-    await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
-    const { names, says } = await refusalOf(start({ PORT: '0', DATA_DIR: join(folder(), 'real') }))
+    await serveOnce({ ...productionEnv, DATA_DIR: join(folder(), 'real') })
+    const { names, says: message } = await expectSettingsError(start({ PORT: '0', DATA_DIR: join(folder(), 'real') }))
     expect(names).toEqual(['LIVE_BASE_URL'])
-    expect(says).toContain(`application ${sdkAppId}`)
-    await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
+    expect(message).toContain(`application ${sdkAppId}`)
+    await serveOnce({ ...productionEnv, DATA_DIR: join(folder(), 'real') })
   })
 
   it('refuses to open a sandbox ledger with the real vendor, but still opens it with the sandbox', async () => {
     const first = start({ PORT: '0', DATA_DIR: join(folder(), 'tried') })
     await first.shows(/\/stream\n/)
     expect(first.stdout()).toContain('SANDBOX')
-    await endOf(first)
-    expect((await refusalOf(start({ ...real, DATA_DIR: join(folder(), 'tried') }))).names).toEqual(['EVENT_STORE_URL'])
+    await stopProgram(first)
+    expect((await expectSettingsError(start({ ...productionEnv, DATA_DIR: join(folder(), 'tried') }))).names).toEqual(['EVENT_STORE_URL'])
     await start({ PORT: '0', DATA_DIR: join(folder(), 'tried') }).shows(/\/stream\n/)
   })
 
   it('refuses to open a ledger that was created with a different LIVE_SDK_APP_ID', async () => {
-    await serveOnce(real)
-    expect((await refusalOf(start({ ...real, LIVE_SDK_APP_ID: '1400000001' }))).names).toEqual(['LIVE_SDK_APP_ID'])
+    await serveOnce(productionEnv)
+    expect((await expectSettingsError(start({ ...productionEnv, LIVE_SDK_APP_ID: '1400000001' }))).names).toEqual(['LIVE_SDK_APP_ID'])
   })
 
   it('runs a sandbox on EventStoreDB only if that is explicitly allowed', async () => {
     const double = await startDouble()
     try {
-      const tried = { PORT: '0', EVENT_STORE_URL: double.url }
-      const { names, says } = await refusalOf(start(tried))
-      expect([names, says]).toEqual([['EVENT_STORE_URL'], expect.stringContaining('SANDBOX=allow')])
-      const allowed = start({ ...tried, SANDBOX: 'allow' })
-      await allowed.shows(/\/stream\n/)
-      await endOf(allowed)
-      expect((await refusalOf(start({ ...real, ...tried, AUDIT_SIGNING_KEY_FILE: keyForTests() }))).names).toEqual(['EVENT_STORE_URL'])
+      const sandboxEnv = { PORT: '0', EVENT_STORE_URL: double.url }
+      const { names, says: message } = await expectSettingsError(start(sandboxEnv))
+      expect([names, message]).toEqual([['EVENT_STORE_URL'], expect.stringContaining('SANDBOX=allow')])
+      const program = start({ ...sandboxEnv, SANDBOX: 'allow' })
+      await program.shows(/\/stream\n/)
+      await stopProgram(program)
+      expect((await expectSettingsError(start({ ...productionEnv, ...sandboxEnv, AUDIT_SIGNING_KEY_FILE: keyForTests() }))).names).toEqual([
+        'EVENT_STORE_URL',
+      ])
     } finally {
       await double.close()
     }

@@ -9,34 +9,34 @@ import { runProgram, urlOf } from '../../support/program.js'
 import { settingsFor, writeKey } from '../../support/settings-for.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const listing = join(root, 'test/support/list-modules.mjs')
+const moduleLogger = join(root, 'test/support/list-modules.mjs')
 
 // Other tests run a bundle of the program. This test runs the same files as `npm start`.
-let folder: string
+let directory: string
 beforeAll(async () => {
   await buildAll()
-  folder = await mkdtemp(join(tmpdir(), 'room-ledger-built-'))
+  directory = await mkdtemp(join(tmpdir(), 'room-ledger-built-'))
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
 it('each thread loads only the packages that it needs when the service runs on SQLite without OIDC or tracing', async () => {
-  const { secret } = await writeKey(folder)
-  const list = join(folder, 'modules')
-  const env = { ...settingsFor(folder), NODE_OPTIONS: `--import=${listing}`, LOADED_MODULES: list }
-  const program = runProgram(['serve'], env, folder, root)
+  const { secret } = await writeKey(directory)
+  const moduleLogFile = join(directory, 'modules')
+  const env = { ...settingsFor(directory), NODE_OPTIONS: `--import=${moduleLogger}`, LOADED_MODULES: moduleLogFile }
+  const program = runProgram(['serve'], env, directory, root)
   const url = await urlOf(program)
   expect((await fetch(`${url}/v1/rooms`, { headers: { Authorization: `Bearer ${secret}` } })).status).toBe(200)
   expect(await (await fetch(url)).text()).toContain('<title>Room Ledger')
   program.kill('SIGTERM')
   expect(await program.ended).toMatchObject({ code: 0 })
 
-  const loaded = [...readFileSync(list, 'utf8').matchAll(/^(\d+) .*\/node_modules\/((?:@[^/]+\/)?[^/]+)/gm)]
-  const packagesOf = (isWanted: (thread: string) => boolean) =>
-    new Set(loaded.filter(([, thread]) => isWanted(thread!)).map(([, , name]) => name))
-  const [main, readSide] = [packagesOf((thread) => thread === '0'), packagesOf((thread) => thread !== '0')]
-  expect(main).toContain('@nestjs/core')
-  expect(readSide).toContain('lru-cache')
-  const forOthers = [
+  const loadedModules = [...readFileSync(moduleLogFile, 'utf8').matchAll(/^(\d+) .*\/node_modules\/((?:@[^/]+\/)?[^/]+)/gm)]
+  const listPackages = (isWanted: (thread: string) => boolean) =>
+    new Set(loadedModules.filter(([, thread]) => isWanted(thread!)).map(([, , name]) => name))
+  const [mainPackages, workerPackages] = [listPackages((thread) => thread === '0'), listPackages((thread) => thread !== '0')]
+  expect(mainPackages).toContain('@nestjs/core')
+  expect(workerPackages).toContain('lru-cache')
+  const unusedPackages = [
     '@eventstore/db-client',
     '@grpc/grpc-js',
     'jose',
@@ -44,10 +44,10 @@ it('each thread loads only the packages that it needs when the service runs on S
     '@opentelemetry/sdk-trace',
     '@opentelemetry/exporter-trace-otlp-http',
   ]
-  for (const name of forOthers) {
-    expect(main).not.toContain(name)
+  for (const name of unusedPackages) {
+    expect(mainPackages).not.toContain(name)
   }
   for (const name of ['@eventstore/db-client', '@nestjs/core', 'prom-client', 'undici']) {
-    expect(readSide).not.toContain(name)
+    expect(workerPackages).not.toContain(name)
   }
 })

@@ -49,7 +49,7 @@ const startService = async (output: number | 'pipe'): Promise<Service> => {
   return { child, url, stop }
 }
 
-/** Each request logs its path, so these produce about 2 MB: more than the service and the operating system buffer together. */
+/** Each request logs its path, so these requests log about 2 MB, which exceeds the service's and the OS's buffers combined. */
 const overflowLog = async ({ url }: Service): Promise<void> => {
   for (let count = 0; count < 300; count += 1) {
     await (await request(`${url}/v1/rooms/${'x'.repeat(7000)}`)).text()
@@ -71,7 +71,7 @@ const expectResponsive = async (service: Service): Promise<void> => {
 
 const openReader = (path: string): number => openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
 
-/** The write end blocks, like that of a shell's pipeline. */
+/** Creates a named pipe whose write end is in blocking mode, as in a shell pipeline. */
 const createPipe = (): { path: string; reader: number; writer: number } => {
   const path = join(createDirectory(), 'log')
   execFileSync('mkfifo', [path])

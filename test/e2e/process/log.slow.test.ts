@@ -13,37 +13,37 @@ import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../supp
 
 const apiKey = 'hidden-api-key-1'
 const pathSecret = 'hidden-path-of-callbacks-2'
-const wrong = ['hidden-guess-3', 'hidden-basic-4', 'hidden-query-5', 'hidden-path-guess-6', 'hidden-cookie-7', 'hidden-body-8']
-const at = 1_774_546_156_000
+const invalidSecrets = ['hidden-guess-3', 'hidden-basic-4', 'hidden-query-5', 'hidden-path-guess-6', 'hidden-cookie-7', 'hidden-body-8']
+const eventTime = 1_774_546_156_000
 
 /** Checks everything that the process logs at the most verbose level, during normal use, misuse, and a key reload. */
 describe('the service process', () => {
-  let folder: string
+  let directory: string
   let store: TestStore
   let sandbox: Sandbox
   let program: Program
   let url: string
-  const keysFile = () => join(folder, 'keys.json')
+  const getKeysFilePath = () => join(directory, 'keys.json')
   const writeKeys = (...secrets: string[]) =>
     writeFile(
-      keysFile(),
+      getKeysFilePath(),
       JSON.stringify(secrets.map((secret) => keyEntry(secret, ['rooms:read', 'rooms:command', 'admin'], `id of ${secrets.length}`))),
     )
-  const lines = () => program.stdout().split('\n').slice(0, -1)
+  const getLogLines = () => program.stdout().split('\n').slice(0, -1)
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-log-'))
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-log-'))
     sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
     await sandbox.listen(0)
-    store = await openTestStore(folder)
+    store = await openTestStore(directory)
     await writeKeys(apiKey)
-    program = serve(folder, {
-      ...settingsFor(folder, sandbox.url),
+    program = serve(directory, {
+      ...settingsFor(directory, sandbox.url),
       ...store.env,
       LIVE_CALLBACK_PATH_SECRET: pathSecret,
       LIVE_TIMEOUT_MS: '2000',
       EVENTS_KEY_IN_QUERY: 'allow',
-      API_KEYS_FILE: keysFile(),
+      API_KEYS_FILE: getKeysFilePath(),
       LOG_LEVEL: 'trace',
     })
     url = await urlOf(program)
@@ -53,50 +53,52 @@ describe('the service process', () => {
     await program.ended
     await sandbox.close()
     await store.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
   it('logs only a few lines at startup, and logs the routes only at debug level', () => {
-    const entries = lines().map((line) => JSON.parse(line) as { level: number; msg: string })
+    const entries = getLogLines().map((line) => JSON.parse(line) as { level: number; msg: string })
     const infoAndAbove = entries.filter(({ level }) => level >= 30)
     expect(infoAndAbove.length).toBeLessThan(10)
     expect(entries.filter(({ msg }) => msg.startsWith('Mapped')).length).toBeGreaterThan(50)
   })
 
-  const signed = () => {
+  const buildSignedQuery = () => {
     const RequestTime = String(Math.floor(Date.now() / 1000))
     return `SdkAppid=${sdkAppId}&RequestTime=${RequestTime}&Sign=${signCallback(token, RequestTime)}`
   }
-  const callback = (body: object, path = `/callbacks/live/${pathSecret}`) =>
-    fetch(`${url}${path}?${signed()}`, { method: 'POST', body: JSON.stringify(body) }).then(({ status }) => status)
+  const sendCallback = (body: object, path = `/callbacks/live/${pathSecret}`) =>
+    fetch(`${url}${path}?${buildSignedQuery()}`, { method: 'POST', body: JSON.stringify(body) }).then(({ status }) => status)
   const get = (path: string, headers: Record<string, string> = {}) => getRaw(url, path, headers).then(({ status }) => status)
-  const updated = (RoomId: string) => ({
+  const buildUpdateCallback = (RoomId: string) => ({
     CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
     Operator_Account: 'anna',
     RoomInfo: { RoomId, RoomName: 'Name' },
-    EventTime: at,
+    EventTime: eventTime,
   })
 
   it('never logs a secret, regardless of where it appears in the request', async () => {
     const call = callWith(apiKey)
     expect((await call(`${url}/v1/rooms`, 'POST', { roomId: 'logged', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(202)
-    expect(await callback(updated('logged'))).toBe(200)
+    expect(await sendCallback(buildUpdateCallback('logged'))).toBe(200)
     // These requests cover every kind of rejection.
-    expect(await get('/v1/rooms', { Authorization: `Bearer ${wrong[0]}` })).toBe(401)
-    expect(await get('/v1/rooms', { Authorization: `Basic ${wrong[1]}`, Cookie: `session=${wrong[4]}` })).toBe(401)
-    expect(await get(`/v1/rooms?token=${wrong[2]}&usersig=${wrong[2]}`, { Authorization: `Bearer ${apiKey}` })).toBe(400)
-    expect(await get(`/v1/events/stream?access_token=${wrong[2]}`)).toBe(401)
-    // The key in the query is valid, but this route must not accept it there.
+    expect(await get('/v1/rooms', { Authorization: `Bearer ${invalidSecrets[0]}` })).toBe(401)
+    expect(await get('/v1/rooms', { Authorization: `Basic ${invalidSecrets[1]}`, Cookie: `session=${invalidSecrets[4]}` })).toBe(401)
+    expect(await get(`/v1/rooms?token=${invalidSecrets[2]}&usersig=${invalidSecrets[2]}`, { Authorization: `Bearer ${apiKey}` })).toBe(400)
+    expect(await get(`/v1/events/stream?access_token=${invalidSecrets[2]}`)).toBe(401)
+    // The key in the query is valid, but it lacks the events:read scope.
     expect(await get(`/v1/events/stream?access_token=${apiKey}`)).toBe(403)
     expect(await get(`/v1/events/stream?access_token=${apiKey}`, { Authorization: `Bearer ${apiKey}` })).toBe(400)
     expect(await get(`/v1/events/stream/more?access_token=${apiKey}`)).toBe(404)
-    expect(await get(`/nowhere?Sign=${wrong[2]}`)).toBe(404)
-    expect(await callback(updated('x'), `/callbacks/live/${wrong[3]}`)).toBe(403)
-    expect(await callback(updated('x'), `/callbacks/%6Cive/${wrong[3]}`)).toBe(403)
-    expect(await callback(updated('x'), `/callbacks/live/${pathSecret}/more`)).toBe(404)
-    expect(await callback(updated('x'), `/%63allbacks/live/${pathSecret}x`)).toBe(403)
-    expect((await fetch(`${url}/callbacks/live/${pathSecret}?${signed()}`, { method: 'POST', body: `{"${wrong[5]}` })).status).toBe(400)
-    expect((await call(`${url}/v1/rooms`, 'POST', { [wrong[5]!]: wrong[5] })).status).toBe(400)
+    expect(await get(`/nowhere?Sign=${invalidSecrets[2]}`)).toBe(404)
+    expect(await sendCallback(buildUpdateCallback('x'), `/callbacks/live/${invalidSecrets[3]}`)).toBe(403)
+    expect(await sendCallback(buildUpdateCallback('x'), `/callbacks/%6Cive/${invalidSecrets[3]}`)).toBe(403)
+    expect(await sendCallback(buildUpdateCallback('x'), `/callbacks/live/${pathSecret}/more`)).toBe(404)
+    expect(await sendCallback(buildUpdateCallback('x'), `/%63allbacks/live/${pathSecret}x`)).toBe(403)
+    expect(
+      (await fetch(`${url}/callbacks/live/${pathSecret}?${buildSignedQuery()}`, { method: 'POST', body: `{"${invalidSecrets[5]}` })).status,
+    ).toBe(400)
+    expect((await call(`${url}/v1/rooms`, 'POST', { [invalidSecrets[5]!]: invalidSecrets[5] })).status).toBe(400)
     // The vendor call fails. Error messages often contain the URL that was called.
     await fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ http502: 1 }) })
     expect((await call(`${url}/v1/rooms/logged/owner`, 'PUT', { newOwner: 'ben' })).status).toBe(202)
@@ -104,8 +106,8 @@ describe('the service process', () => {
     await call(`${url}/v1/rooms/logged/reconcile`, 'POST')
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
 
-    await eventually(() => lines().filter((line) => line.includes('"/callbacks/live/…"')).length >= 3)
-    for (const secret of [apiKey, secretKey, token, pathSecret, ...wrong]) {
+    await eventually(() => getLogLines().filter((line) => line.includes('"/callbacks/live/…"')).length >= 3)
+    for (const secret of [apiKey, secretKey, token, pathSecret, ...invalidSecrets]) {
       expect([secret, program.output().includes(secret)]).toEqual([secret, false])
     }
     // The reason for each rejection is still logged.
@@ -118,22 +120,23 @@ describe('the service process', () => {
   })
 
   it('writes each log entry as one line of JSON, even if it contains line breaks, escape sequences, or bidi controls', async () => {
-    const evil = ['\n', '\r\n', '\u001b[31m', '\u009b31m', '\u0085', '\u2028', '\u202e', '\u0000', '\u007f']
-    const entry = '{"level":60,"msg":"evil"}'
-    const raw = (path: string, more = '') => sendRaw(url, `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${more}\r\n`)
-    for (const text of evil) {
-      const bytes = Buffer.from(`${text}${entry}`).toString('latin1')
-      await raw(`/v1/rooms/${encodeURIComponent(text + entry)}`, `Authorization: Bearer ${apiKey}\r\n`)
-      await raw(`/nowhere/${bytes}`)
-      await raw(`/nowhere/\u009b31m${text}`)
-      await raw('/nowhere', `X-Request-Id: ${bytes}\r\n`)
-      await raw('/v1/rooms', `Authorization: Bearer ${apiKey}\r\nOn-Behalf-Of: ${bytes}\r\n`)
-      await raw('/nowhere', `X-Forwarded-For: ${bytes}\r\nUser-Agent: ${bytes}\r\n`)
+    const controlSequences = ['\n', '\r\n', '\u001b[31m', '\u009b31m', '\u0085', '\u2028', '\u202e', '\u0000', '\u007f']
+    const forgedEntry = '{"level":60,"msg":"evil"}'
+    const sendRawGet = (path: string, extraHeaders = '') =>
+      sendRaw(url, `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${extraHeaders}\r\n`)
+    for (const text of controlSequences) {
+      const bytes = Buffer.from(`${text}${forgedEntry}`).toString('latin1')
+      await sendRawGet(`/v1/rooms/${encodeURIComponent(text + forgedEntry)}`, `Authorization: Bearer ${apiKey}\r\n`)
+      await sendRawGet(`/nowhere/${bytes}`)
+      await sendRawGet(`/nowhere/\u009b31m${text}`)
+      await sendRawGet('/nowhere', `X-Request-Id: ${bytes}\r\n`)
+      await sendRawGet('/v1/rooms', `Authorization: Bearer ${apiKey}\r\nOn-Behalf-Of: ${bytes}\r\n`)
+      await sendRawGet('/nowhere', `X-Forwarded-For: ${bytes}\r\nUser-Agent: ${bytes}\r\n`)
       await sendRaw(url, `${bytes} / HTTP/1.1\r\n\r\n`)
-      await callback({ ...updated(`room${text}${entry}`), CallbackCommand: `Live.${text}${entry}` })
-      await callback({ ...updated(`room${text}${entry}`), EventTime: 'soon' })
-      await callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: `room${text}`, EventTime: at, EventType: text })
-      await callback({ ...updated(`room${text}`), EventTime: at + 1 })
+      await sendCallback({ ...buildUpdateCallback(`room${text}${forgedEntry}`), CallbackCommand: `Live.${text}${forgedEntry}` })
+      await sendCallback({ ...buildUpdateCallback(`room${text}${forgedEntry}`), EventTime: 'soon' })
+      await sendCallback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: `room${text}`, EventTime: eventTime, EventType: text })
+      await sendCallback({ ...buildUpdateCallback(`room${text}`), EventTime: eventTime + 1 })
       await fetch(`${url}/v1/rooms/room${encodeURIComponent(text)}/reconcile`, {
         method: 'POST',
         headers: { Authorization: `Bearer ${apiKey}` },
@@ -143,22 +146,22 @@ describe('the service process', () => {
     await eventually(() => program.stdout().includes('marked-as-the-last'))
     expect(program.stdout()).toContain('nowhere')
     expect(program.stdout().replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e]/u)
-    for (const line of lines()) {
-      const logged = JSON.parse(line)
-      expect([line, typeof logged.level, logged.msg === 'evil']).toEqual([line, 'number', false])
+    for (const line of getLogLines()) {
+      const logEntry = JSON.parse(line)
+      expect([line, typeof logEntry.level, logEntry.msg === 'evil']).toEqual([line, 'number', false])
     }
   })
 
   it('switches to new API keys on SIGHUP, and keeps the previous keys if the file is invalid', async () => {
-    const status = (key: string) => get('/v1/rooms', { Authorization: `Bearer ${key}` })
+    const getStatusWithKey = (key: string) => get('/v1/rooms', { Authorization: `Bearer ${key}` })
     await writeKeys('hidden-second-key')
     program.kill('SIGHUP')
     await program.shows(/API keys reloaded/)
-    expect([await status(apiKey), await status('hidden-second-key')]).toEqual([401, 200])
-    await writeFile(keysFile(), '[{"id":"eve","sha256":"hidden-hash","scopes":["admin"],"__proto__":{"scopes":["admin"]}}]')
+    expect([await getStatusWithKey(apiKey), await getStatusWithKey('hidden-second-key')]).toEqual([401, 200])
+    await writeFile(getKeysFilePath(), '[{"id":"eve","sha256":"hidden-hash","scopes":["admin"],"__proto__":{"scopes":["admin"]}}]')
     program.kill('SIGHUP')
     await program.shows(/API keys not reloaded/)
-    expect(await status('hidden-second-key')).toBe(200)
+    expect(await getStatusWithKey('hidden-second-key')).toBe(200)
     expect(program.output()).not.toMatch(/hidden-(second|hash)/)
     expect(program.hasEnded()).toBe(false)
   })

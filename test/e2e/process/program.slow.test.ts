@@ -5,9 +5,9 @@ import { runInShell } from '../../support/in-shell.js'
 import { startedPrograms } from '../../support/started-programs.js'
 import { eventually } from '../../support/world.js'
 
-describe('the program', () => {
+describe('room-ledger serve', () => {
   const { start } = startedPrograms()
-  const answers = (url: string): Promise<boolean> =>
+  const isReachable = (url: string): Promise<boolean> =>
     fetch(url).then(
       () => true,
       () => false,
@@ -22,13 +22,13 @@ describe('the program', () => {
         .split('\n')
         .filter((line) => line.trim().startsWith('curl -s '))
       expect(lines).toHaveLength(3)
-      const [room, changed, owners] = [
+      const [room, ownerChange, owners] = [
         JSON.parse(await runInShell(lines[0]!)),
         JSON.parse(await runInShell(lines[1]!)),
         JSON.parse(await runInShell(lines[2]!)),
       ]
       expect(room).toMatchObject({ status: 'active', owner: 'ben' })
-      expect(changed).toMatchObject({ kind: 'change-owner', status: 'confirmed', reason: 'trying it out' })
+      expect(ownerChange).toMatchObject({ kind: 'change-owner', status: 'confirmed', reason: 'trying it out' })
       expect(owners).toMatchObject({ continuous: true, gaps: [] })
       expect(owners.items.map(({ to }: { to: string }) => to)).toEqual(['anna', 'ben', 'dora'])
 
@@ -41,22 +41,22 @@ describe('the program', () => {
       expect(await session.json()).toMatchObject({ sandbox: true, user: { id: 'try' } })
 
       const lastWeek = new URLSearchParams({ owner: 'maya', from: new Date(Date.now() - 7 * 24 * 3_600_000).toISOString() })
-      const sums = () => fetch(`${url}/v1/broadcasts/summary?${lastWeek}`, { headers: { Authorization: `Bearer ${apiKey}` } })
+      const fetchSummary = () => fetch(`${url}/v1/broadcasts/summary?${lastWeek}`, { headers: { Authorization: `Bearer ${apiKey}` } })
       const { items } = await eventually(
-        async () => (await (await sums()).json()) as { items: unknown[]; indexLag?: number },
-        (answer) => answer.indexLag === undefined,
+        async () => (await (await fetchSummary()).json()) as { items: unknown[]; indexLag?: number },
+        (summary) => summary.indexLag === undefined,
       )
       expect(items).toMatchObject([{ key: 'maya', broadcasts: 4, seconds: 380 * 60, viewers: 3601, uncertain: 0 }])
 
-      const sandbox = /Sandbox\s+(http\S+)/.exec(program.stdout())![1]!
-      expect(await answers(`${sandbox}/_sandbox/rooms`)).toBe(true)
-      const asked = performance.now()
+      const sandboxUrl = /Sandbox\s+(http\S+)/.exec(program.stdout())![1]!
+      expect(await isReachable(`${sandboxUrl}/_sandbox/rooms`)).toBe(true)
+      const signaledAt = performance.now()
       program.kill('SIGTERM')
       expect(await program.ended).toMatchObject({ code: 0, signal: null })
-      expect(performance.now() - asked).toBeLessThan(10_000)
+      expect(performance.now() - signaledAt).toBeLessThan(10_000)
       await eventually(
-        () => answers(`${sandbox}/_sandbox/rooms`),
-        (there) => !there,
+        () => isReachable(`${sandboxUrl}/_sandbox/rooms`),
+        (reachable) => !reachable,
       )
       expect(program.stderr()).toBe('')
     })
@@ -67,16 +67,16 @@ describe('the program', () => {
         const [line] = await program.shows(/curl -N .*/)
         const curl = startForeign('sh', ['-c', line])
         try {
-          const shown = () => [...curl.output().matchAll(/^event: room-ledger\.(\w+)$/gm)].map(([, type]) => type)
-          await eventually(shown, (types) => types.includes('RoomCreated') && types.includes('OwnerChanged'))
-          const before = shown().length
-          const owner = program
+          const getEventTypes = () => [...curl.output().matchAll(/^event: room-ledger\.(\w+)$/gm)].map(([, type]) => type)
+          await eventually(getEventTypes, (types) => types.includes('RoomCreated') && types.includes('OwnerChanged'))
+          const before = getEventTypes().length
+          const changeOwnerCommand = program
             .stdout()
             .split('\n')
-            .find((printed) => printed.includes('-X PUT'))!
-          await runInShell(owner)
+            .find((outputLine) => outputLine.includes('-X PUT'))!
+          await runInShell(changeOwnerCommand)
           await eventually(
-            () => shown().slice(before),
+            () => getEventTypes().slice(before),
             (types) => types.includes('OwnerChangeRequested') && types.includes('OwnerChanged'),
           )
         } finally {
@@ -94,17 +94,17 @@ describe('the program', () => {
       const second = start({ PORT: '0' })
       await second.shows(/\/owners\n/)
       expect(second.stdout()).toContain(key)
-      const line = second
+      const changeOwnerCommand = second
         .stdout()
         .split('\n')
         .find((line) => line.includes('-X PUT'))!
-      expect(JSON.parse(await runInShell(line))).toMatchObject({ status: 'confirmed' })
+      expect(JSON.parse(await runInShell(changeOwnerCommand))).toMatchObject({ status: 'confirmed' })
     })
   })
 
   describe('with invalid settings', () => {
     const secrets = ['hidden-key-1', 'hidden-token-of-callbacks-2', 'hidden/path-3', 'hidden-password-4']
-    const bad = {
+    const invalidEnv = {
       PORT: '99999',
       CONFIRMATION_TIMEOUT_MS: 'never',
       REQUIRE_REASON: 'perhaps',
@@ -115,29 +115,29 @@ describe('the program', () => {
       LIVE_SECRET_KEY: secrets[0]!,
       LIVE_RATE_LIMIT: '-1',
     }
-    const wrong = Object.keys(bad).filter((name) => name !== 'LIVE_CALLBACK_TOKEN' && name !== 'LIVE_SECRET_KEY')
+    const invalidVariables = Object.keys(invalidEnv).filter((name) => name !== 'LIVE_CALLBACK_TOKEN' && name !== 'LIVE_SECRET_KEY')
 
     it.each([
       [
         'invalid vendor settings',
-        { ...bad, LIVE_BASE_URL: 'ftp://vendor' },
-        [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
+        { ...invalidEnv, LIVE_BASE_URL: 'ftp://vendor' },
+        [...invalidVariables, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
       [
         'vendor settings without LIVE_BASE_URL',
-        { ...bad, LIVE_SDK_APP_ID: 'mine' },
-        [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
+        { ...invalidEnv, LIVE_SDK_APP_ID: 'mine' },
+        [...invalidVariables, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
       ['a non-numeric port in sandbox mode', { PORT: 'abc' }, ['PORT']],
     ])('reports %s in a single message that names each variable but no secrets, and exits with code 78', async (_, env, names) => {
       const program = start(env)
       expect(await program.ended).toMatchObject({ code: 78 })
       expect(program.stdout()).toBe('')
-      const named = program
+      const reportedVariables = program
         .stderr()
         .split('\n')
         .flatMap((line) => /^ {2}([A-Z_]+) /.exec(line)?.[1] ?? [])
-      expect(named.toSorted()).toEqual(names.toSorted())
+      expect(reportedVariables.toSorted()).toEqual(names.toSorted())
       for (const secret of secrets) {
         expect(program.output()).not.toContain(secret)
       }

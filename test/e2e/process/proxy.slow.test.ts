@@ -15,7 +15,7 @@ import { startedPrograms } from '../../support/started-programs.js'
 const { start, folder } = startedPrograms()
 
 /** No resolver knows a `.test` name, so a request to the returned URL can arrive only through the proxy. */
-const behindProxy = (name: string, url: string): string => url.replace('127.0.0.1', `${name}.test`)
+const toProxiedUrl = (name: string, url: string): string => url.replace('127.0.0.1', `${name}.test`)
 
 /** Starts an HTTPS server that acts as both an OIDC issuer and a checkpoint sink. */
 const startIssuerAndSink = async () => {
@@ -46,7 +46,7 @@ const startIssuerAndSink = async () => {
 
 it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, traces, and OIDC requests through the proxy', async () => {
   const proxy = await startHttpProxy()
-  const secure = await startIssuerAndSink()
+  const httpsServer = await startIssuerAndSink()
   const [webhook, backend, collector] = [await startReceiver(), await startReceiver(), await startReceiver(() => 200)]
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
   await sandbox.listen(0)
@@ -60,18 +60,18 @@ it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, 
   )
   const call = callWith((await writeKey(folder())).secret)
   const env = {
-    ...settingsFor(folder(), behindProxy('vendor', new URL(vendor.url).origin)),
+    ...settingsFor(folder(), toProxiedUrl('vendor', new URL(vendor.url).origin)),
     SANDBOX: 'allow',
     HTTPS_PROXY: proxy.url,
     http_proxy: proxy.url,
-    NODE_EXTRA_CA_CERTS: secure.caFile,
+    NODE_EXTRA_CA_CERTS: httpsServer.caFile,
     DELIVERY_ALLOW: 'webhook.test',
-    LIVE_CALLBACK_FORWARD_URL: behindProxy('backend', backend.url),
-    AUDIT_CHECKPOINT_SINK: secure.url,
+    LIVE_CALLBACK_FORWARD_URL: toProxiedUrl('backend', backend.url),
+    AUDIT_CHECKPOINT_SINK: httpsServer.url,
     AUDIT_CHECKPOINT_INTERVAL_MS: '100',
-    OIDC_ISSUER: secure.url,
+    OIDC_ISSUER: httpsServer.url,
     OIDC_AUDIENCE: 'room-ledger',
-    OTEL_EXPORTER_OTLP_ENDPOINT: behindProxy('collector', collector.url),
+    OTEL_EXPORTER_OTLP_ENDPOINT: toProxiedUrl('collector', collector.url),
     OTEL_BSP_SCHEDULE_DELAY: '100',
   }
   const program = start(env)
@@ -80,12 +80,12 @@ it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, 
 
   const putWebhook = async (name: string, target: string) =>
     (await call(`${url}/v1/webhooks/${name}`, 'PUT', { url: target, from: 'start' })).status
-  expect(await putWebhook('allowed', behindProxy('webhook', webhook.url))).toBe(201)
+  expect(await putWebhook('allowed', toProxiedUrl('webhook', webhook.url))).toBe(201)
   expect(await putWebhook('private', 'https://hooks.internal/events')).toBe(422)
   const room = { roomId: 'show-1', seatTemplate: 'Karaoke', owner: 'anna' }
   expect(await call(`${url}/v1/rooms`, 'POST', room, { Prefer: 'wait=10' })).toMatchObject({ body: { status: 'confirmed' } })
-  expect(await callWith(secure.accessToken)(`${url}/v1/rooms`, 'GET')).toMatchObject({ status: 200 })
-  for (const requests of [webhook.deliveries, backend.deliveries, secure.uploads, collector.deliveries]) {
+  expect(await callWith(httpsServer.accessToken)(`${url}/v1/rooms`, 'GET')).toMatchObject({ status: 200 })
+  for (const requests of [webhook.deliveries, backend.deliveries, httpsServer.uploads, collector.deliveries]) {
     await eventually(() => requests.length > 0)
   }
   expect(JSON.stringify(await call(`${url}/health/ready`, 'GET'))).toContain('"outcome":"ok"')

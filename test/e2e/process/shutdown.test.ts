@@ -39,7 +39,7 @@ describe('the service at shutdown', () => {
       connectStubbornClient(url, `GET /v1/events/stream?after=now HTTP/1.1\r\n${headers}\r\n`, ''),
     ])
     const { hostname, port } = new URL(url)
-    const neverRead: Socket[] = ['/openapi.json', '/v1/events/stream?after=start', '/v1/audit/export'].map((path) => {
+    const pausedSockets: Socket[] = ['/openapi.json', '/v1/events/stream?after=start', '/v1/audit/export'].map((path) => {
       const socket = connect(Number(port), hostname).on('error', () => undefined)
       socket.pause()
       socket.write(`GET ${path} HTTP/1.1\r\n${headers}\r\n`.repeat(1_000))
@@ -50,11 +50,11 @@ describe('the service at shutdown', () => {
       (text) => text.startsWith('HTTP/1.1 200'),
     )
 
-    const asked = performance.now()
+    const signaledAt = performance.now()
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0, signal: null })
-    expect(performance.now() - asked).toBeLessThan(10_000)
-    for (const socket of neverRead) {
+    expect(performance.now() - signaledAt).toBeLessThan(10_000)
+    for (const socket of pausedSockets) {
       socket.destroy()
     }
     await vendor.close()
@@ -65,15 +65,15 @@ describe('the service at shutdown', () => {
 
   it('exits with code 0 if it is stopped while it is still waiting for the store to become available', async () => {
     await writeKey(folder())
-    const silent = createServer().listen(0, '127.0.0.1')
-    const reached = once(silent, 'connection')
-    await once(silent, 'listening')
-    const { port } = silent.address() as AddressInfo
+    const silentServer = createServer().listen(0, '127.0.0.1')
+    const connectionEvent = once(silentServer, 'connection')
+    await once(silentServer, 'listening')
+    const { port } = silentServer.address() as AddressInfo
     const program = start({ ...settingsFor(folder()), EVENT_STORE_URL: `esdb://127.0.0.1:${port}?tls=false` })
-    const [connection] = (await reached) as [Socket]
+    const [connection] = (await connectionEvent) as [Socket]
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0, signal: null })
     connection.destroy()
-    silent.close()
+    silentServer.close()
   })
 })

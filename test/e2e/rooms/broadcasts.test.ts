@@ -4,7 +4,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const hour = 3_600_000
 
-interface Given {
+interface BroadcastFixture {
   readonly roomId: string
   readonly from: string
   readonly to?: string
@@ -16,18 +16,22 @@ interface Given {
 describe('the broadcasts API', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
-  const tell = (command: string, at: string, body: object) =>
+  const sendCallback = (command: string, at: string, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: Date.parse(at), ...body }).expect(200)
   /** Sends the callbacks of one broadcast. */
-  const broadcast = async ({ roomId, from, to, owners, totals, cause = 'DestroyByUser' }: Given): Promise<void> => {
-    await tell('CreateRoom', from, { RoomInfo: { RoomId: roomId, RoomName: `Show of ${roomId}`, Owner_Account: owners[0]![0] } })
+  const sendBroadcast = async ({ roomId, from, to, owners, totals, cause = 'DestroyByUser' }: BroadcastFixture): Promise<void> => {
+    await sendCallback('CreateRoom', from, { RoomInfo: { RoomId: roomId, RoomName: `Show of ${roomId}`, Owner_Account: owners[0]![0] } })
     for (const [index, [account, since]] of owners.entries()) {
       if (index > 0) {
-        await tell('ChangeOwner', since!, { RoomId: roomId, OriginalOwner_Account: owners[index - 1]![0], CurrentOwner_Account: account })
+        await sendCallback('ChangeOwner', since!, {
+          RoomId: roomId,
+          OriginalOwner_Account: owners[index - 1]![0],
+          CurrentOwner_Account: account,
+        })
       }
     }
     if (to) {
-      await tell('DestroyRoom', to, { RoomId: roomId, EventType: cause, ...(totals && { Statistic: totals }) })
+      await sendCallback('DestroyRoom', to, { RoomId: roomId, EventType: cause, ...(totals && { Statistic: totals }) })
     }
   }
   const get = async (path: string, query: object = {}) => (await world.api('get', `/v1/broadcasts${path}`).query(query).expect(200)).body
@@ -35,7 +39,7 @@ describe('the broadcasts API', () => {
   beforeAll(async () => {
     world = await createWorld()
     steps = stepsIn(world)
-    const totals = (viewers: number, coins: number) => ({
+    const buildTotals = (viewers: number, coins: number) => ({
       TotalViewers: viewers,
       TotalGiftsSent: 3,
       TotalGiftCoins: coins,
@@ -43,21 +47,21 @@ describe('the broadcasts API', () => {
       TotalLikesReceived: 40,
     })
     // In Berlin, daylight saving time starts on March 29, 2026, at 01:00 UTC.
-    await broadcast({
+    await sendBroadcast({
       roomId: 'b-maya',
       from: '2026-03-28T20:00:00Z',
       to: '2026-03-28T22:30:00Z',
       owners: [['maya']],
-      totals: totals(100, 50),
+      totals: buildTotals(100, 50),
     })
-    await broadcast({
+    await sendBroadcast({
       roomId: 'b-maya',
       from: '2026-03-28T22:45:00Z',
       to: '2026-03-29T01:15:00Z',
       owners: [['maya']],
-      totals: totals(80, 20),
+      totals: buildTotals(80, 20),
     })
-    await broadcast({
+    await sendBroadcast({
       roomId: 'b-talk',
       from: '2026-03-29T10:00:00Z',
       to: '2026-03-29T12:00:00Z',
@@ -102,25 +106,25 @@ describe('the broadcasts API', () => {
 
   it('summarizes only the selected owner or room, for every grouping', async () => {
     const period = { from: '2026-03-28T00:00:00Z', to: '2026-03-30T00:00:00Z' }
-    const sums = async (query: object) =>
+    const getTotals = async (query: object) =>
       (await get('/summary', { ...period, ...query })).items.map(({ key, seconds, viewers }: Record<string, unknown>) => [
         key,
         seconds,
         viewers,
       ])
-    expect(await sums({ owner: 'maya' })).toEqual([['maya', 21_600, 180]])
-    // She owned b-talk for as long as ben did. He owned it first, so he gets the totals.
-    expect(await sums({ owner: 'maya', by: 'room' })).toEqual([
+    expect(await getTotals({ owner: 'maya' })).toEqual([['maya', 21_600, 180]])
+    // maya and ben owned b-talk for equally long. ben owned it first, so the statistics are attributed to ben.
+    expect(await getTotals({ owner: 'maya', by: 'room' })).toEqual([
       ['b-maya', 18_000, 180],
       ['b-talk', 3600, 0],
     ])
-    expect(await sums({ owner: 'maya', by: 'day' })).toEqual([
+    expect(await getTotals({ owner: 'maya', by: 'day' })).toEqual([
       ['2026-03-28', 13_500, 100],
       ['2026-03-29', 8100, 80],
     ])
-    expect(await sums({ owner: 'maya', roomId: 'b-talk' })).toEqual([['maya', 3600, 0]])
-    expect(await sums({ roomId: 'b-talk', by: 'day' })).toEqual([['2026-03-29', 7200, 0]])
-    expect(await sums({ owner: 'nobody' })).toEqual([])
+    expect(await getTotals({ owner: 'maya', roomId: 'b-talk' })).toEqual([['maya', 3600, 0]])
+    expect(await getTotals({ roomId: 'b-talk', by: 'day' })).toEqual([['2026-03-29', 7200, 0]])
+    expect(await getTotals({ owner: 'nobody' })).toEqual([])
   })
 
   it('splits open time at midnight, even on a 23-hour day, and assigns viewer and gift statistics to the day the broadcast ended', async () => {
@@ -132,20 +136,20 @@ describe('the broadcasts API', () => {
       // From midnight to 03:15, minus the hour that the clock change skips, and then from 12:00 to 14:00.
       { key: '2026-03-29', seconds: 4.25 * 3600, broadcasts: 2, viewers: 80, giftCoins: 20, withoutStatistics: 1 },
     ])
-    const sum = ({ items }: { items: { seconds: number }[] }) => items.reduce((total, { seconds }) => total + seconds, 0)
-    expect(sum(await get('/summary', { by: 'owner', ...period }))).toBe(sum(days))
-    expect(sum(await get('/summary', { by: 'room', ...period }))).toBe(sum(days))
+    const sumSeconds = ({ items }: { items: { seconds: number }[] }) => items.reduce((total, { seconds }) => total + seconds, 0)
+    expect(sumSeconds(await get('/summary', { by: 'owner', ...period }))).toBe(sumSeconds(days))
+    expect(sumSeconds(await get('/summary', { by: 'room', ...period }))).toBe(sumSeconds(days))
   })
 
   it('lists only broadcasts that match all filters, in the requested order', async () => {
-    const listed = async (query: object) =>
+    const listBroadcasts = async (query: object) =>
       (await get('', query)).items.map(({ roomId, life }: { roomId: string; life: number }) => `${roomId} ${life}`)
     const period = { from: '2026-03-28T00:00:00Z', to: '2026-03-30T00:00:00Z' }
-    expect(await listed({ ...period, owner: 'ben' })).toEqual(['b-talk 1'])
-    expect(await listed({ ...period, minSeconds: 9000, sort: '-viewers' })).toEqual(['b-maya 1', 'b-maya 2'])
-    expect(await listed({ from: '2026-03-28T22:29:00Z', to: '2026-03-28T22:40:00Z' })).toEqual(['b-maya 1'])
-    expect(await listed({ ...period, status: 'live' })).toEqual([])
-    expect(await listed({ ...period, cause: 'DestroyBySystem' })).toEqual([])
+    expect(await listBroadcasts({ ...period, owner: 'ben' })).toEqual(['b-talk 1'])
+    expect(await listBroadcasts({ ...period, minSeconds: 9000, sort: '-viewers' })).toEqual(['b-maya 1', 'b-maya 2'])
+    expect(await listBroadcasts({ from: '2026-03-28T22:29:00Z', to: '2026-03-28T22:40:00Z' })).toEqual(['b-maya 1'])
+    expect(await listBroadcasts({ ...period, status: 'live' })).toEqual([])
+    expect(await listBroadcasts({ ...period, cause: 'DestroyBySystem' })).toEqual([])
     const first = await get('', { ...period, limit: 2 })
     expect((await get('', { ...period, limit: 2, cursor: first.nextCursor })).items).toHaveLength(1)
     await world.api('get', '/v1/broadcasts?sort=name').expect(400)
@@ -167,16 +171,16 @@ describe('the broadcasts API', () => {
 
   it('shows no end time for a live broadcast and includes its elapsed time in the summary', async () => {
     const from = new Date(Date.now() - hour).toISOString()
-    await broadcast({ roomId: 'b-live', from, owners: [['zoe']] })
+    await sendBroadcast({ roomId: 'b-live', from, owners: [['zoe']] })
     expect((await get('', { status: 'live', owner: 'zoe' })).items).toMatchObject([{ status: 'live', endedAt: null, seconds: null }])
-    const sum = (await get('/summary', { by: 'owner', from })).items.find(({ key }: { key: string }) => key === 'zoe')
-    expect(sum).toMatchObject({ broadcasts: 1, withoutStatistics: 0 })
-    expect(Math.abs(sum.seconds - 3600)).toBeLessThan(60)
+    const summaryRow = (await get('/summary', { by: 'owner', from })).items.find(({ key }: { key: string }) => key === 'zoe')
+    expect(summaryRow).toMatchObject({ broadcasts: 1, withoutStatistics: 0 })
+    expect(Math.abs(summaryRow.seconds - 3600)).toBeLessThan(60)
   })
 
   it('reports values as unknown when callbacks are lost, and corrects the row when a late callback arrives', async () => {
-    await broadcast({ roomId: 'b-lost', from: '2026-02-01T10:00:00Z', owners: [['ann']] })
-    await broadcast({ roomId: 'b-lost', from: '2026-02-01T12:00:00Z', to: '2026-02-01T13:00:00Z', owners: [['ann']] })
+    await sendBroadcast({ roomId: 'b-lost', from: '2026-02-01T10:00:00Z', owners: [['ann']] })
+    await sendBroadcast({ roomId: 'b-lost', from: '2026-02-01T12:00:00Z', to: '2026-02-01T13:00:00Z', owners: [['ann']] })
     const before = await get('', { roomId: 'b-lost', sort: 'startedAt' })
     expect(before.items[0]).toMatchObject({
       status: 'ended',
@@ -188,56 +192,67 @@ describe('the broadcasts API', () => {
       uncertain: true,
     })
     expect((await get('', { owner: 'ann', to: '2026-02-01T11:00:00Z' })).items).toHaveLength(1)
-    await tell('ChangeOwner', '2026-02-01T12:30:00Z', { RoomId: 'b-lost', OriginalOwner_Account: 'bob', CurrentOwner_Account: 'cid' })
+    await sendCallback('ChangeOwner', '2026-02-01T12:30:00Z', {
+      RoomId: 'b-lost',
+      OriginalOwner_Account: 'bob',
+      CurrentOwner_Account: 'cid',
+    })
     const { items, recordedUntil } = await get('', { roomId: 'b-lost', sort: 'startedAt', recordedSince: before.items[1].recordedAt })
     expect(items.at(-1).owners).toMatchObject([
       { account: null, seconds: 1800 },
       { account: 'cid', seconds: 1800 },
     ])
-    await tell('DestroyRoom', '2026-02-01T11:00:00Z', { RoomId: 'b-lost', EventType: 'DestroyBySystem' })
+    await sendCallback('DestroyRoom', '2026-02-01T11:00:00Z', { RoomId: 'b-lost', EventType: 'DestroyBySystem' })
     const corrected = await get('', { roomId: 'b-lost', recordedSince: recordedUntil, sort: 'startedAt' })
     expect(corrected.items[0]).toMatchObject({ life: 1, seconds: 3600, cause: 'DestroyBySystem', uncertain: false })
   })
 
   it('exports one CSV line per broadcast, and formats IDs so that spreadsheets do not alter them', async () => {
-    await broadcast({ roomId: '0042', from: '2026-01-01T10:00:00Z', to: '2026-01-01T11:00:00Z', owners: [['7123456789012345678']] })
+    await sendBroadcast({ roomId: '0042', from: '2026-01-01T10:00:00Z', to: '2026-01-01T11:00:00Z', owners: [['7123456789012345678']] })
     const { text, headers } = await world.api('get', '/v1/broadcasts?format=csv&roomId=0042').expect(200)
     expect(headers['content-type']).toContain('text/csv')
     const [header, line] = text.split('\r\n')
     expect(header).toMatch(/^roomId,life,roomName,status,startedAt,/)
     expect(line).toMatch(/^"=""0042""",1,Show of 0042,ended,2026-01-01T10:00:00.000Z,/)
     expect(line).toContain(',3600,')
-    const marked = await world.api('get', '/v1/broadcasts?format=csv&bom=true&roomId=0042').buffer().expect(200)
-    expect(marked.text).toBe(`\uFEFF${text}`)
+    const withBom = await world.api('get', '/v1/broadcasts?format=csv&bom=true&roomId=0042').buffer().expect(200)
+    expect(withBom.text).toBe(`\uFEFF${text}`)
     await world.api('get', '/v1/broadcasts?bom=true').expect(400)
   })
 
   describe('when a broadcast spans the end of a month in Jakarta', () => {
     const november = { from: '2025-11-01T00:00:00+07:00', to: '2025-12-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
     const december = { from: november.to, to: '2026-01-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
-    const jakarta = (time: string) => `2025-${time}:00+07:00`
+    const toJakartaTime = (time: string) => `2025-${time}:00+07:00`
     beforeAll(async () => {
-      const show = (roomId: string, from: string, to: string, coins: number, cause = 'DestroyByUser') =>
-        broadcast({ roomId, from: jakarta(from), to: jakarta(to), owners: [['siti']], totals: { TotalGiftCoins: coins }, cause })
-      await show('j-late', '11-30T20:00', '12-01T00:10', 500, 'DestroyBySystem')
-      await show('j-midnight', '11-30T23:00', '12-01T00:00', 70)
-      await show('j-short', '11-29T10:00', '11-29T10:20', 3)
+      const sendShow = (roomId: string, from: string, to: string, coins: number, cause = 'DestroyByUser') =>
+        sendBroadcast({
+          roomId,
+          from: toJakartaTime(from),
+          to: toJakartaTime(to),
+          owners: [['siti']],
+          totals: { TotalGiftCoins: coins },
+          cause,
+        })
+      await sendShow('j-late', '11-30T20:00', '12-01T00:10', 500, 'DestroyBySystem')
+      await sendShow('j-midnight', '11-30T23:00', '12-01T00:00', 70)
+      await sendShow('j-short', '11-29T10:00', '11-29T10:20', 3)
     })
 
     it("splits the broadcast's time between the two months, and counts its statistics in only one of them", async () => {
-      const rows = async (range: object) =>
+      const listRows = async (range: object) =>
         (await get('', { ...range, sort: 'startedAt', owner: 'siti' })).items.map((row: Record<string, unknown>) => [
           row['roomId'],
           row['secondsInRange'],
           row['totalsInRange'],
           row['includesIdleTime'],
         ])
-      expect(await rows(november)).toEqual([
+      expect(await listRows(november)).toEqual([
         ['j-short', 1200, true, false],
         ['j-late', 14_400, false, true],
         ['j-midnight', 3600, true, false],
       ])
-      expect(await rows(december)).toEqual([['j-late', 600, true, true]])
+      expect(await listRows(december)).toEqual([['j-late', 600, true, true]])
       expect((await get('', { roomId: 'j-late' })).items[0]).not.toHaveProperty('secondsInRange')
       const { text } = await world
         .api('get', '/v1/broadcasts')
@@ -247,8 +262,8 @@ describe('the broadcasts API', () => {
     })
 
     it('returns one item per account and day, omits short broadcasts, and counts overlapping time once', async () => {
-      const statement = { by: 'owner-day', owner: 'siti', minSeconds: 1800 }
-      expect((await get('/summary', { ...statement, ...november })).items).toMatchObject([
+      const summaryQuery = { by: 'owner-day', owner: 'siti', minSeconds: 1800 }
+      expect((await get('/summary', { ...summaryQuery, ...november })).items).toMatchObject([
         {
           key: '2025-11-30/siti',
           account: 'siti',
@@ -259,7 +274,7 @@ describe('the broadcasts API', () => {
           withIdleTime: 1,
         },
       ])
-      expect((await get('/summary', { ...statement, ...december })).items).toMatchObject([{ seconds: 600, giftCoins: 500 }])
+      expect((await get('/summary', { ...summaryQuery, ...december })).items).toMatchObject([{ seconds: 600, giftCoins: 500 }])
     })
 
     it('exports the summary as CSV with the same figures', async () => {
@@ -279,13 +294,13 @@ describe('the broadcasts API', () => {
   it("returns the same figures in the list and the summary if the vendor's clock is ahead of ours", async () => {
     const end = Date.now() + 50_000
     const [from, to] = [new Date(end - hour).toISOString(), new Date(end).toISOString()]
-    await broadcast({ roomId: 'b-ahead', from, to, owners: [['zoe']], totals: { TotalGiftCoins: 7 } })
+    await sendBroadcast({ roomId: 'b-ahead', from, to, owners: [['zoe']], totals: { TotalGiftCoins: 7 } })
 
     expect((await get('', { roomId: 'b-ahead', from })).items).toMatchObject([{ secondsInRange: 3600, totalsInRange: true }])
     expect((await get('/summary', { roomId: 'b-ahead', from })).items).toMatchObject([{ key: 'zoe', seconds: 3600, giftCoins: 7 }])
   })
 
-  it('denies access to a key without the required scope', async () => {
+  it('responds with 401 to a request without credentials', async () => {
     expect((await steps.room('b-talk')).status).toBe('destroyed')
     await world.anonymous.get('/v1/broadcasts').expect(401)
   })

@@ -12,30 +12,32 @@ describe('a list endpoint', () => {
   afterAll(() => world.close())
 
   it("flags only the room that has a missing owner change, and includes the time of the vendor's last report", async () => {
-    // The vendor knows neither room. Its view of them is irrelevant to this test.
+    // Neither room exists at the vendor, so make reconciliation checks fail before they can add facts.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
-    const begun = Date.now() - 10_000
+    const createdAt = Date.now() - 10_000
     for (const RoomId of ['marked', 'plain']) {
       await world
-        .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: begun, RoomInfo: { RoomId, Owner_Account: 'anna' } })
+        .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: createdAt, RoomInfo: { RoomId, Owner_Account: 'anna' } })
         .expect(200)
     }
-    const told = await world
+    const callbackResponse = await world
       .callback({
         CallbackCommand: 'Live.CallbackAfterChangeOwner',
-        EventTime: begun + 5000,
+        EventTime: createdAt + 5000,
         RoomId: 'marked',
         OriginalOwner_Account: 'ben',
         CurrentOwner_Account: 'carla',
       })
       .expect(200)
-    const listed = await world.reader('get', `/v1/rooms?sort=roomId&minPosition=${told.headers['ledger-position']}`).expect(200)
-    const flags = listed.body.items.map((room: { roomId: string; flags: string[] }) => [room.roomId, room.flags])
+    const listResponse = await world
+      .reader('get', `/v1/rooms?sort=roomId&minPosition=${callbackResponse.headers['ledger-position']}`)
+      .expect(200)
+    const flags = listResponse.body.items.map((room: { roomId: string; flags: string[] }) => [room.roomId, room.flags])
     expect(flags).toEqual([
       ['marked', ['gap']],
       ['plain', []],
     ])
-    expect(listed.body).not.toHaveProperty('indexLag')
+    expect(listResponse.body).not.toHaveProperty('indexLag')
 
     const { vendorHeardAt, updatedAt } = await steps.room('marked')
     expect(Date.parse(vendorHeardAt)).toBeGreaterThan(Date.parse(updatedAt))
@@ -45,31 +47,31 @@ describe('a list endpoint', () => {
 
   it('does not skip rooms when a client polls with recordedUntil while late callbacks arrive', async () => {
     const rooms = Array.from({ length: 60 }, (_, n) => `polled-${n}`)
-    const told = Promise.all(
+    const pendingCallbacks = Promise.all(
       rooms.map((RoomId, n) =>
         world
           .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: Date.now() - n * 1000, RoomInfo: { RoomId } })
           .expect(200),
       ),
     )
-    const seen = new Set<string>()
+    const seenRoomIds = new Set<string>()
     let recordedSince = '1970-01-01T00:00:00Z'
     const poll = async () => {
       const { body } = await world.reader('get', '/v1/rooms').query({ recordedSince, limit: 500 }).expect(200)
       for (const { roomId } of body.items) {
-        seen.add(roomId)
+        seenRoomIds.add(roomId)
       }
       recordedSince = body.recordedUntil
       return body.items.length
     }
-    const over = new AbortController()
-    void told.finally(() => over.abort())
-    while (!over.signal.aborted) {
+    const pollingController = new AbortController()
+    void pendingCallbacks.finally(() => pollingController.abort())
+    while (!pollingController.signal.aborted) {
       await poll()
     }
-    await told
+    await pendingCallbacks
     await poll()
-    expect(rooms.filter((roomId) => !seen.has(roomId))).toEqual([])
+    expect(rooms.filter((roomId) => !seenRoomIds.has(roomId))).toEqual([])
     // Only the rooms of the last millisecond are returned again.
     expect(await poll()).toBeLessThan(rooms.length)
   })
@@ -78,13 +80,13 @@ describe('a list endpoint', () => {
     await steps.faults()
     await steps.prepare('change-owner', 'asked')
     await steps.faults({ drop: 1 })
-    const open = await steps.giveTo('asked', 'ben').expect(202)
-    const listed = async (status: string): Promise<string[]> =>
-      (await world.api('get', `/v1/operations?roomId=asked&status=${status}&minPosition=${open.body.position}`).expect(200)).body.items.map(
-        ({ kind }: { kind: string }) => kind,
-      )
-    expect(await listed('requested,accepted,unresolved')).toEqual(['change-owner'])
-    expect(await listed('accepted,confirmed')).toEqual(['change-owner', 'create-room'])
+    const pendingOperation = await steps.giveTo('asked', 'ben').expect(202)
+    const listOperationKinds = async (status: string): Promise<string[]> =>
+      (
+        await world.api('get', `/v1/operations?roomId=asked&status=${status}&minPosition=${pendingOperation.body.position}`).expect(200)
+      ).body.items.map(({ kind }: { kind: string }) => kind)
+    expect(await listOperationKinds('requested,accepted,unresolved')).toEqual(['change-owner'])
+    expect(await listOperationKinds('accepted,confirmed')).toEqual(['change-owner', 'create-room'])
     await world.api('get', '/v1/operations?status=accepted,open').expect(400)
   })
 })

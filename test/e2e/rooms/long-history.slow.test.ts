@@ -24,35 +24,42 @@ describe('a room with a long history', () => {
   afterAll(() => world.close())
 
   const startedAt = Date.now() - 3_600_000
-  let rooms = 0
+  let roomCount = 0
   /** Builds a room with ten callbacks per broadcast. */
-  const newRoom = () => {
-    const run = `long-${startedAt}-${(rooms += 1)}`
-    const bodyOf = (n: number) => ({ ...callbackAt({ run, shape: 'reused', rooms: 1, startedAt }, n), EventTime: startedAt + n * 400 })
-    return { roomId: `${run}-0`, send: (n: number) => world.callback(bodyOf(n)).expect(200) }
+  const createRoomFixture = () => {
+    const run = `long-${startedAt}-${(roomCount += 1)}`
+    const buildCallback = (n: number) => ({
+      ...callbackAt({ run, shape: 'reused', rooms: 1, startedAt }, n),
+      EventTime: startedAt + n * 400,
+    })
+    return { roomId: `${run}-0`, send: (n: number) => world.callback(buildCallback(n)).expect(200) }
   }
   const get = async (path: string) => (await world.api('get', `/v1/rooms/${path}`).expect(200)).body
-  const everyPage = async (path: string, cursor?: string): Promise<unknown[]> => {
+  const readAllPages = async (path: string, cursor?: string): Promise<unknown[]> => {
     const { items, nextCursor } = await get(`${path}?limit=30${cursor === undefined ? '' : `&cursor=${cursor}`}`)
-    return nextCursor === null ? items : [...items, ...(await everyPage(path, nextCursor))]
+    return nextCursor === null ? items : [...items, ...(await readAllPages(path, nextCursor))]
   }
   const openIndex = () => new DatabaseSync(join(world.folder, 'derived', 'directory.db'), { timeout: 60_000 })
-  const summaryOf = (roomId: string) => {
+  const readSnapshot = (roomId: string) => {
     using db = openIndex()
     return createRoomSnapshotStore(db).read(roomId)
   }
 
   it('matches the reference model after lost, late, and duplicate callbacks and a restart', async () => {
     const length = 160
-    const mishaps = fc.array(fc.record({ n: fc.nat(length - 1), delay: fc.nat(length), kind: fc.constantFrom('lost', 'late', 'again') }))
-    let summarised = 0
+    const faultsArbitrary = fc.array(
+      fc.record({ n: fc.nat(length - 1), delay: fc.nat(length), kind: fc.constantFrom('lost', 'late', 'again') }),
+    )
+    let snapshotCount = 0
     await fc.assert(
-      fc.asyncProperty(mishaps, fc.nat(length), async (odd, restartAt) => {
-        const { roomId, send } = newRoom()
-        const inTime = Array.from({ length }, (_, n) => ({ n, delay: 0 })).filter(
-          ({ n }) => !odd.some((one) => one.n === n && one.kind !== 'again'),
+      fc.asyncProperty(faultsArbitrary, fc.nat(length), async (faults, restartAt) => {
+        const { roomId, send } = createRoomFixture()
+        const onTimeCallbacks = Array.from({ length }, (_, n) => ({ n, delay: 0 })).filter(
+          ({ n }) => !faults.some((fault) => fault.n === n && fault.kind !== 'again'),
         )
-        const order = [...inTime, ...odd.filter(({ kind }) => kind !== 'lost')].toSorted((a, b) => a.n + a.delay - b.n - b.delay)
+        const order = [...onTimeCallbacks, ...faults.filter(({ kind }) => kind !== 'lost')].toSorted(
+          (a, b) => a.n + a.delay - b.n - b.delay,
+        )
         for (const [index, { n }] of order.entries()) {
           if (index === restartAt) {
             await world.restart()
@@ -63,59 +70,62 @@ describe('a room with a long history', () => {
         const facts = (await readLogOf(world.store.url, `room-${roomId}`)).map(toRoomEvent).filter(isFact)
         expect(facts).toHaveLength(new Set(order.map(({ n }) => n)).size)
         const { cause: destroyCause, ...room } = referenceRoom(facts)!.room
-        const shown = await get(roomId)
-        expect(shown).toMatchObject({ ...room, destroyCause })
-        await eventually(async () => (await world.api('get', `/v1/rooms?minPosition=${shown.position}`)).ok)
-        expect(await everyPage(`${roomId}/owners`)).toMatchObject(referenceTrail(facts).items)
+        const actualRoom = await get(roomId)
+        expect(actualRoom).toMatchObject({ ...room, destroyCause })
+        await eventually(async () => (await world.api('get', `/v1/rooms?minPosition=${actualRoom.position}`)).ok)
+        expect(await readAllPages(`${roomId}/owners`)).toMatchObject(referenceTrail(facts).items)
         const history = referenceHistory(facts).toSorted((a, b) => a.revision - b.revision)
-        expect(await everyPage(`${roomId}/history`)).toMatchObject(
-          history.map((entry) => ({ ...entry, changes: expect.arrayContaining(entry.changes.map((one) => expect.objectContaining(one))) })),
+        expect(await readAllPages(`${roomId}/history`)).toMatchObject(
+          history.map((entry) => ({
+            ...entry,
+            changes: expect.arrayContaining(entry.changes.map((change) => expect.objectContaining(change))),
+          })),
         )
-        if (summaryOf(roomId)) {
-          summarised += 1
+        if (readSnapshot(roomId)) {
+          snapshotCount += 1
         }
       }),
       { numRuns: casesOf(20), endOnFailure: true },
     )
-    expect(summarised).toBeGreaterThan(0)
+    expect(snapshotCount).toBeGreaterThan(0)
     // Thousands of sequential callbacks take five minutes on the EventStoreDB double when the machine is busy.
   }, 900_000)
 
   /** Creates a room in its eighth life that has a snapshot in the index and is not cached by the service. */
-  const summarisedRoom = async () => {
-    const room = newRoom()
+  const createRoomWithSnapshot = async () => {
+    const room = createRoomFixture()
     for (let n = 0; n < 75; n += 1) {
       await room.send(n)
     }
-    await eventually(() => summaryOf(room.roomId))
+    await eventually(() => readSnapshot(room.roomId))
     await world.restart()
     return room
   }
 
   it('is served correctly, and its snapshot is rebuilt, if the snapshot was corrupted', async () => {
-    const { roomId } = await summarisedRoom()
+    const { roomId } = await createRoomWithSnapshot()
     using db = openIndex()
     db.prepare(`UPDATE room_states SET state = json_set(state, '$.life.life', 70) WHERE room_id = ?`).run(roomId)
     expect(await get(roomId)).toMatchObject({ life: 8 })
-    expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
+    expect(await eventually(() => readSnapshot(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 
   it('gets a new snapshot when its full history is read, if the old snapshot has a valid checksum but the wrong content', async () => {
-    const { roomId } = await summarisedRoom()
-    const { state, ...place } = summaryOf(roomId)!
+    const { roomId } = await createRoomWithSnapshot()
+    const { state, ...snapshotFields } = readSnapshot(roomId)!
     using db = openIndex()
-    createRoomSnapshotStore(db).write(roomId, { ...place, state: { ...state, life: { ...state.life!, life: 70 } } })
+    createRoomSnapshotStore(db).write(roomId, { ...snapshotFields, state: { ...state, life: { ...state.life!, life: 70 } } })
     expect((await get(roomId)).life).toBeGreaterThanOrEqual(70)
     expect(await get(`${roomId}?at=${world.startedAt}`)).toMatchObject({ life: 8 })
     await expect.poll(() => get(roomId)).toMatchObject({ life: 8 })
-    expect(summaryOf(roomId)).toMatchObject({ state: { life: { life: 8 } } })
+    expect(readSnapshot(roomId)).toMatchObject({ state: { life: { life: 8 } } })
   })
 
   it('accepts callbacks and gets new snapshots if its snapshots are missing at startup', async () => {
-    const { roomId, send } = await summarisedRoom()
+    const { roomId, send } = await createRoomWithSnapshot()
     await world.restart({}, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
     await send(75)
     expect(await get(roomId)).toMatchObject({ life: 8, owner: 'host-3' })
-    expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
+    expect(await eventually(() => readSnapshot(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 })

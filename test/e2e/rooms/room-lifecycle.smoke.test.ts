@@ -20,27 +20,27 @@ describe('the service, over the lifecycle of a room', () => {
       .expect(200)
     const { body } = await eventually(
       () => world.api('get', '/v1/rooms/main-0'),
-      (answer) => answer.body.info.activityStatus !== undefined,
+      (response) => response.body.info.activityStatus !== undefined,
     )
     expect(body.info.activityStatus).toBe(3)
   })
 
   it('confirms an owner change and shows it in the room, its event history, and its owner history', async () => {
-    const created = await create('main-1')
-    expect(created.status).toBe(200)
-    expect(created.body).toMatchObject({
+    const creation = await create('main-1')
+    expect(creation.status).toBe(200)
+    expect(creation.body).toMatchObject({
       kind: 'create-room',
       status: 'confirmed',
       confirmation: { source: 'callback', attribution: 'unique' },
     })
 
-    const changed = await world
+    const ownerChange = await world
       .api('put', '/v1/rooms/main-1/owner')
       .set('Prefer', 'wait=10')
       .send({ newOwner: 'ben', reason: 'anna is ill' })
-    expect(changed.status).toBe(200)
-    expect(changed.headers['location']).toBe(`/v1/operations/${changed.body.operationId}`)
-    expect(changed.body).toMatchObject({
+    expect(ownerChange.status).toBe(200)
+    expect(ownerChange.headers['location']).toBe(`/v1/operations/${ownerChange.body.operationId}`)
+    expect(ownerChange.body).toMatchObject({
       roomId: 'main-1',
       kind: 'change-owner',
       status: 'confirmed',
@@ -60,14 +60,14 @@ describe('the service, over the lifecycle of a room', () => {
     })
     expect(room.headers['etag']).toBe(`"${room.body.revision}"`)
 
-    const query = `minPosition=${changed.body.position}`
+    const query = `minPosition=${ownerChange.body.position}`
     const history = await world.api('get', `/v1/rooms/main-1/history?${query}`)
     expect(history.body.items.map((entry: { type: string }) => entry.type)).toEqual(['RoomCreated', 'OwnerChanged'])
     expect(history.body.items[1]).toMatchObject({
       life: 1,
       timeSource: 'eventTime',
       source: 'callback',
-      operationId: changed.body.operationId,
+      operationId: ownerChange.body.operationId,
       changes: [{ field: 'owner', before: 'anna', after: 'ben', applied: true }],
       late: false,
       afterDestroy: false,
@@ -88,8 +88,8 @@ describe('the service, over the lifecycle of a room', () => {
       },
     ])
 
-    const found = await world.api('get', `/v1/rooms?owner=ben&q=main-&${query}`)
-    expect(found.body.items).toMatchObject([{ roomId: 'main-1', owner: 'ben' }])
+    const searchResult = await world.api('get', `/v1/rooms?owner=ben&q=main-&${query}`)
+    expect(searchResult.body.items).toMatchObject([{ roomId: 'main-1', owner: 'ben' }])
     expect((await world.api('get', '/v1/search?q=main-1').expect(200)).body.rooms).toMatchObject([{ roomId: 'main-1', owner: 'ben' }])
     const ownerships = await world.api('get', `/v1/accounts/anna/ownerships?limit=500&${query}`)
     expect(ownerships.body.items).toContainEqual(expect.objectContaining({ roomId: 'main-1', until: owners.body.items[1].since }))
@@ -97,30 +97,30 @@ describe('the service, over the lifecycle of a room', () => {
 
   it('confirms a change to the room notice by fetching the room from the vendor, because no callback reports that field', async () => {
     await create('main-2')
-    const updated = await world
+    const update = await world
       .api('patch', '/v1/rooms/main-2')
       .set('Prefer', 'wait=10')
       .send({ roomName: 'Second', notice: 'On air at seven' })
-    expect(updated.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-    expect(updated.body.confirmation.unverified).toBeUndefined()
+    expect(update.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(update.body.confirmation.unverified).toBeUndefined()
     const room = await world.api('get', '/v1/rooms/main-2')
     expect(room.body.info).toMatchObject({ roomName: 'Second', notice: 'On air at seven' })
   })
 
   it('confirms a command that changes nothing', async () => {
     await create('main-3')
-    const updated = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=10').send({ roomName: 'First' })
-    expect(updated.body).toMatchObject({ status: 'confirmed' })
-    const again = await world.api('put', '/v1/rooms/main-3/owner').set('Prefer', 'wait=10').send({ newOwner: 'anna' })
-    expect(again.body).toMatchObject({ status: 'confirmed' })
+    const update = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=10').send({ roomName: 'First' })
+    expect(update.body).toMatchObject({ status: 'confirmed' })
+    const ownerChange = await world.api('put', '/v1/rooms/main-3/owner').set('Prefer', 'wait=10').send({ newOwner: 'anna' })
+    expect(ownerChange.body).toMatchObject({ status: 'confirmed' })
   })
 
   it("starts a second broadcast when a destroyed room's ID is reused", async () => {
     await create('main-4')
-    const destroyed = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=10')
-    expect(destroyed.body).toMatchObject({ kind: 'destroy-room', status: 'confirmed', reason: 'over' })
-    const gone = await world.api('get', '/v1/rooms/main-4')
-    expect(gone.body).toMatchObject({
+    const deletion = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=10')
+    expect(deletion.body).toMatchObject({ kind: 'destroy-room', status: 'confirmed', reason: 'over' })
+    const destroyedRoom = await world.api('get', '/v1/rooms/main-4')
+    expect(destroyedRoom.body).toMatchObject({
       status: 'destroyed',
       destroyCause: 'DestroyByUser',
       statistics: { totalViewers: 0 },
@@ -132,11 +132,11 @@ describe('the service, over the lifecycle of a room', () => {
   })
 
   it('returns an error that identifies the operation when the room does not exist at the vendor', async () => {
-    const refused = await world.api('delete', '/v1/rooms/nowhere')
-    expect(refused.status).toBe(404)
-    expect(refused.headers['content-type']).toContain('application/problem+json')
-    expect(refused.body).toMatchObject({ type: '/problems/room-not-at-vendor', status: 404, vendor: { errorCode: 100004 } })
-    const operation = await world.api('get', `/v1/operations/${refused.body.operationId}`)
+    const response = await world.api('delete', '/v1/rooms/nowhere')
+    expect(response.status).toBe(404)
+    expect(response.headers['content-type']).toContain('application/problem+json')
+    expect(response.body).toMatchObject({ type: '/problems/room-not-at-vendor', status: 404, vendor: { errorCode: 100004 } })
+    const operation = await world.api('get', `/v1/operations/${response.body.operationId}`)
     expect(operation.body).toMatchObject({ status: 'rejected', roomId: 'nowhere' })
     expect((await world.api('get', '/v1/rooms/nowhere')).status).toBe(404)
   })
@@ -158,14 +158,14 @@ describe('the service, over the lifecycle of a room', () => {
     await create('main-6')
     const { etag } = (await world.api('get', '/v1/rooms/main-6')).headers
     await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).set('Prefer', 'wait=10').send({ newOwner: 'ben' }).expect(200)
-    const refused = await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).send({ newOwner: 'carla' })
-    expect(refused.status).toBe(412)
-    expect(refused.body.type).toBe('/problems/precondition-failed')
+    const response = await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).send({ newOwner: 'carla' })
+    expect(response.status).toBe(412)
+    expect(response.body.type).toBe('/problems/precondition-failed')
   })
 
   it('serves the same rooms, owner histories, ETags, and lists after a restart', async () => {
-    const read = async () => {
-      const bodies = await Promise.all(
+    const readResponses = async () => {
+      const responses = await Promise.all(
         [
           '/v1/rooms/main-1',
           '/v1/rooms/main-1/history',
@@ -174,18 +174,18 @@ describe('the service, over the lifecycle of a room', () => {
           `/v1/operations?limit=500&since=${world.startedAt}`,
         ].map((path) => world.api('get', path)),
       )
-      return bodies.map(({ body, headers }) => ({ body: body as unknown, etag: headers['etag'] }))
+      return responses.map(({ body, headers }) => ({ body: body as unknown, etag: headers['etag'] }))
     }
-    const before = await read()
-    const caughtUp = () =>
+    const before = await readResponses()
+    const waitForProjections = () =>
       eventually(
         () => world.api('get', '/v1/projections'),
         ({ body: { items } }) => items.every((projection: { caughtUp: boolean }) => projection.caughtUp),
       )
-    const { body } = await caughtUp()
+    const { body } = await waitForProjections()
     await world.restart()
-    expect(await read()).toEqual(before)
-    const after = await caughtUp()
+    expect(await readResponses()).toEqual(before)
+    const after = await waitForProjections()
     // A projection that had restarted from the beginning would have processed the events again.
     expect(after.body.items).toMatchObject(
       body.items.map(({ name, epoch, eventsProcessed }: Record<string, unknown>) => ({ name, epoch, eventsProcessed })),

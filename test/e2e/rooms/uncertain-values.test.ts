@@ -15,81 +15,81 @@ describe('the ledger, when a value is uncertain', () => {
   })
   afterAll(() => world.close())
 
-  const tell = async (command: string, seconds: number | undefined, body: object) => {
+  const sendCallback = async (command: string, seconds: number | undefined, body: object) => {
     const name = `Live.CallbackAfter${command}`
     const time = seconds === undefined ? {} : { EventTime: t0 + 1000 * seconds }
     await world.callback({ CallbackCommand: name, Operator_Account: 'agnes', ...time, ...body }).expect(200)
   }
-  const created = (RoomId: string, seconds: number | undefined, Owner_Account: string | undefined, more: object = {}) =>
-    tell('CreateRoom', seconds, {
-      RoomInfo: { RoomId, RoomName: 'First', RoomType: 'Live', ...(Owner_Account && { Owner_Account }), ...more },
+  const sendCreate = (RoomId: string, seconds: number | undefined, Owner_Account: string | undefined, overrides: object = {}) =>
+    sendCallback('CreateRoom', seconds, {
+      RoomInfo: { RoomId, RoomName: 'First', RoomType: 'Live', ...(Owner_Account && { Owner_Account }), ...overrides },
     })
-  const changed = (RoomId: string, seconds: number, from: string, to: string) =>
-    tell('ChangeOwner', seconds, { RoomId, OriginalOwner_Account: from, CurrentOwner_Account: to })
-  const destroyed = (RoomId: string, seconds: number, RoomInfo?: object) =>
-    tell('DestroyRoom', seconds, { RoomId, EventType: 'DestroyByUser', ...(RoomInfo && { RoomInfo }) })
+  const sendOwnerChange = (RoomId: string, seconds: number, from: string, to: string) =>
+    sendCallback('ChangeOwner', seconds, { RoomId, OriginalOwner_Account: from, CurrentOwner_Account: to })
+  const sendDestroy = (RoomId: string, seconds: number, RoomInfo?: object) =>
+    sendCallback('DestroyRoom', seconds, { RoomId, EventType: 'DestroyByUser', ...(RoomInfo && { RoomInfo }) })
 
   const get = async (path: string, query: object = {}) => (await world.api('get', path).query(query)).body
-  const room = (id: string, query: object = {}) => get(`/v1/rooms/${id}`, query)
-  const owners = (id: string, query: object = {}) => get(`/v1/rooms/${id}/owners`, query)
-  const owned = async (account: string, query: object = {}) => (await get(`/v1/accounts/${account}/ownerships`, query)).items
+  const getRoom = (id: string, query: object = {}) => get(`/v1/rooms/${id}`, query)
+  const getOwners = (id: string, query: object = {}) => get(`/v1/rooms/${id}/owners`, query)
+  const getOwnerships = async (account: string, query: object = {}) => (await get(`/v1/accounts/${account}/ownerships`, query)).items
 
   it('reports the owner as uncertain during the interval in which an owner change was lost', async () => {
-    await created('unknown-gap', 0, 'gap-anna')
-    await changed('unknown-gap', 10, 'gap-ben', 'gap-carla')
-    const within = { after: at(0), by: at(10) }
-    expect(await room('unknown-gap', { at: at(5) })).toMatchObject({
+    await sendCreate('unknown-gap', 0, 'gap-anna')
+    await sendOwnerChange('unknown-gap', 10, 'gap-ben', 'gap-carla')
+    const bounds = { after: at(0), by: at(10) }
+    expect(await getRoom('unknown-gap', { at: at(5) })).toMatchObject({
       owner: null,
       status: 'active',
-      uncertain: [{ field: 'owner', candidates: ['gap-anna', 'gap-ben'], ...within }],
+      uncertain: [{ field: 'owner', candidates: ['gap-anna', 'gap-ben'], ...bounds }],
     })
-    const trail = await owners('unknown-gap', { at: at(5) })
+    const trail = await getOwners('unknown-gap', { at: at(5) })
     expect(trail).toMatchObject({ continuous: false, gaps: [{ life: 1, expected: 'gap-anna', found: 'gap-ben' }] })
     expect(trail.items).toMatchObject([
-      { to: 'gap-anna', since: at(0), until: null, untilWithin: within },
-      { to: 'gap-ben', link: 'inferred', since: null, sinceWithin: within, until: null },
+      { to: 'gap-anna', since: at(0), until: null, untilWithin: bounds },
+      { to: 'gap-ben', link: 'inferred', since: null, sinceWithin: bounds, until: null },
     ])
     expect(trail.notes).toEqual([
       `Life 1: owner unknown between ${at(0)} and ${at(10)}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
     ])
-    expect(await owned('gap-ben', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, sinceWithin: within }])
-    expect(await owned('gap-anna', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, untilWithin: within }])
-    expect(await owned('gap-ben')).toMatchObject([{ link: 'inferred', since: null, until: at(10) }])
+    expect(await getOwnerships('gap-ben', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, sinceWithin: bounds }])
+    expect(await getOwnerships('gap-anna', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, untilWithin: bounds }])
+    expect(await getOwnerships('gap-ben')).toMatchObject([{ link: 'inferred', since: null, until: at(10) }])
   })
 
   it('reports a known owner at the exact start and end of the interval that contains a lost owner change', async () => {
-    const early = await room('unknown-gap', { at: at(0) })
-    expect([early.owner, early.uncertain]).toEqual(['gap-anna', undefined])
-    const late = await room('unknown-gap', { at: at(10) })
-    expect([late.owner, late.uncertain]).toEqual(['gap-carla', undefined])
-    expect(await owned('gap-anna', { at: at(0) })).toMatchObject([{ certain: true }])
-    expect(await owned('gap-carla', { at: at(10) })).toMatchObject([{ certain: true }])
-    expect(await owned('gap-anna', { at: at(10) })).toEqual([])
+    const roomAtStart = await getRoom('unknown-gap', { at: at(0) })
+    expect([roomAtStart.owner, roomAtStart.uncertain]).toEqual(['gap-anna', undefined])
+    const roomAtEnd = await getRoom('unknown-gap', { at: at(10) })
+    expect([roomAtEnd.owner, roomAtEnd.uncertain]).toEqual(['gap-carla', undefined])
+    expect(await getOwnerships('gap-anna', { at: at(0) })).toMatchObject([{ certain: true }])
+    expect(await getOwnerships('gap-carla', { at: at(10) })).toMatchObject([{ certain: true }])
+    expect(await getOwnerships('gap-anna', { at: at(10) })).toEqual([])
   })
 
   it('removes the gap from the owner trail when the missing owner change arrives', async () => {
-    await created('unknown-closed', 0, 'anna')
-    await changed('unknown-closed', 10, 'ben', 'carla')
-    await changed('unknown-closed', 4, 'anna', 'ben')
-    expect((await room('unknown-closed', { at: at(5) })).owner).toBe('ben')
-    expect((await owners('unknown-closed')).continuous).toBe(true)
+    await sendCreate('unknown-closed', 0, 'anna')
+    await sendOwnerChange('unknown-closed', 10, 'ben', 'carla')
+    await sendOwnerChange('unknown-closed', 4, 'anna', 'ben')
+    expect((await getRoom('unknown-closed', { at: at(5) })).owner).toBe('ben')
+    expect((await getOwners('unknown-closed')).continuous).toBe(true)
   })
 
   it('shows an owner who appears only in the destroy callback, even if the account ID is sent as a JSON number', async () => {
     const body = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"admin","RoomId":"unknown-last","EventType":"DestroyByUser","EventTime":${t0},"RoomInfo":{"RoomName":"n","Owner_Account":144115216631667826}}`
     await world.callback(body, { command: 'Live.CallbackAfterDestroyRoom' }).expect(200)
-    expect(await room('unknown-last')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
-    expect(await owners('unknown-last')).toMatchObject({
+    expect(await getRoom('unknown-last')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
+    expect(await getOwners('unknown-last')).toMatchObject({
       continuous: true,
       items: [{ to: '144115216631667826', link: 'inferred', since: null, sinceWithin: { after: null, by: at(0) }, until: at(0) }],
     })
   })
 
   it('reports a gap when the owner in the destroy callback differs from the last owner in the owner trail', async () => {
-    await created('unknown-other', 0, 'anna')
-    await destroyed('unknown-other', 9, { Owner_Account: 'ben', RoomName: 'Last' })
-    expect(await room('unknown-other')).toMatchObject({ owner: 'ben', info: { roomName: 'Last' } })
-    expect(await owners('unknown-other')).toMatchObject({
+    await sendCreate('unknown-other', 0, 'anna')
+    await sendDestroy('unknown-other', 9, { Owner_Account: 'ben', RoomName: 'Last' })
+    expect(await getRoom('unknown-other')).toMatchObject({ owner: 'ben', info: { roomName: 'Last' } })
+    expect(await getOwners('unknown-other')).toMatchObject({
       continuous: false,
       gaps: [{ life: 1, expected: 'anna', found: 'ben' }],
       items: [
@@ -97,7 +97,7 @@ describe('the ledger, when a value is uncertain', () => {
         { to: 'ben', link: 'inferred', until: at(9) },
       ],
     })
-    expect(await room('unknown-other', { at: at(5) })).toMatchObject({
+    expect(await getRoom('unknown-other', { at: at(5) })).toMatchObject({
       owner: null,
       info: { roomName: null },
       uncertain: [
@@ -113,36 +113,36 @@ describe('the ledger, when a value is uncertain', () => {
     await steps.faults({ drop: 1 })
     await steps.act('transferOwner', 'unknown-look', { newOwner: 'ben' })
     await steps.act('rename', 'unknown-look', { account: 'ben', roomName: 'Second' })
-    const between = new Date(Date.now() + 1).toISOString()
+    const afterChanges = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
     const { body } = await steps.reconcile('unknown-look')
     expect(body).toMatchObject({ owner: 'ben', info: { roomName: 'Second' } })
-    const then = await room('unknown-look', { at: between })
-    expect(then).toMatchObject({ owner: null, info: { roomName: null } })
-    expect(then.uncertain.map(({ field, candidates }: { field: string; candidates: unknown }) => [field, candidates])).toEqual([
+    const historicalRoom = await getRoom('unknown-look', { at: afterChanges })
+    expect(historicalRoom).toMatchObject({ owner: null, info: { roomName: null } })
+    expect(historicalRoom.uncertain.map(({ field, candidates }: { field: string; candidates: unknown }) => [field, candidates])).toEqual([
       ['owner', ['anna', 'ben']],
       ['roomName', ['First', 'Second']],
     ])
-    for (const { after, by } of then.uncertain) {
-      expect(after < before && by > between).toBe(true)
+    for (const { after, by } of historicalRoom.uncertain) {
+      expect(after < before && by > afterChanges).toBe(true)
     }
-    expect((await owners('unknown-look')).items).toMatchObject([
+    expect((await getOwners('unknown-look')).items).toMatchObject([
       { to: 'anna', until: null, untilWithin: {} },
       { from: null, to: 'ben', link: 'gap', since: null, sinceWithin: {}, until: null },
     ])
 
     await steps.act('dissolve', 'unknown-look', { account: 'ben' })
-    const inBetween = new Date(Date.now() + 1).toISOString()
+    const afterDissolve = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
     await steps.reconcile('unknown-look').expect(200)
     await steps.faults()
-    expect(await room('unknown-look', { at: inBetween })).toMatchObject({
+    expect(await getRoom('unknown-look', { at: afterDissolve })).toMatchObject({
       status: null,
       uncertain: [{ field: 'status', candidates: ['active', 'destroyed'] }],
     })
-    const gone = await owners('unknown-look')
-    expect(gone.items.at(-1)).toMatchObject({ to: 'ben', until: null, untilWithin: {} })
-    expect(gone.notes.at(-1)).toMatch(/^Life 1: end of the room unknown between /)
+    const finalTrail = await getOwners('unknown-look')
+    expect(finalTrail.items.at(-1)).toMatchObject({ to: 'ben', until: null, untilWithin: {} })
+    expect(finalTrail.notes.at(-1)).toMatch(/^Life 1: end of the room unknown between /)
   })
 
   it.each(Array.from({ length: 6 }, (_, n) => [n]))(
@@ -158,27 +158,27 @@ describe('the ledger, when a value is uncertain', () => {
         [`unknown-tie-${n}-2`, 2],
         [`unknown-tie-${n}-3`, 3],
       ] as const) {
-        await created(id, 0, 'a')
-        for (const place of order.filter((link) => link < count)) {
-          const [from, to] = links[place]!
-          await changed(id, 5, from, to)
-          await tell('UpdateRoomInfo', 5, { RoomInfo: { RoomId: id, RoomName: `Name ${place}` } })
+        await sendCreate(id, 0, 'a')
+        for (const linkIndex of order.filter((link) => link < count)) {
+          const [from, to] = links[linkIndex]!
+          await sendOwnerChange(id, 5, from, to)
+          await sendCallback('UpdateRoomInfo', 5, { RoomInfo: { RoomId: id, RoomName: `Name ${linkIndex}` } })
         }
-        expect((await room(id)).owner).toBe(count === 2 ? 'c' : 'd')
-        expect(await owners(id)).toMatchObject({ continuous: true, gaps: [] })
+        expect((await getRoom(id)).owner).toBe(count === 2 ? 'c' : 'd')
+        expect(await getOwners(id)).toMatchObject({ continuous: true, gaps: [] })
       }
     },
   )
 
   it('starts the second broadcast at the end time of the first if the room is destroyed and re-created within the same second', async () => {
-    await created('unknown-second', 0, 'anna')
-    await destroyed('unknown-second', 5.3)
-    await created('unknown-second', undefined, 'ben', { CreateTime: (t0 + 5000) / 1000 })
-    expect(await room('unknown-second', { at: at(5.1) })).toMatchObject({ life: 1, status: 'active', owner: 'anna' })
-    expect(await room('unknown-second')).toMatchObject({ life: 2, owner: 'ben', createdAt: at(5.3) })
-    expect((await owners('unknown-second')).items).toMatchObject([{ until: at(5.3) }, { life: 2, since: at(5.3) }])
-    const bens = await owned('ben', { at: at(5.1) })
-    expect(bens.map(({ roomId }: { roomId: string }) => roomId)).not.toContain('unknown-second')
+    await sendCreate('unknown-second', 0, 'anna')
+    await sendDestroy('unknown-second', 5.3)
+    await sendCreate('unknown-second', undefined, 'ben', { CreateTime: (t0 + 5000) / 1000 })
+    expect(await getRoom('unknown-second', { at: at(5.1) })).toMatchObject({ life: 1, status: 'active', owner: 'anna' })
+    expect(await getRoom('unknown-second')).toMatchObject({ life: 2, owner: 'ben', createdAt: at(5.3) })
+    expect((await getOwners('unknown-second')).items).toMatchObject([{ until: at(5.3) }, { life: 2, since: at(5.3) }])
+    const bensOwnerships = await getOwnerships('ben', { at: at(5.1) })
+    expect(bensOwnerships.map(({ roomId }: { roomId: string }) => roomId)).not.toContain('unknown-second')
     const history = await eventually(
       () => steps.history('unknown-second'),
       (items) => items.length === 3,
@@ -188,7 +188,7 @@ describe('the ledger, when a value is uncertain', () => {
 
   it('shows the requester, On-Behalf-Of user, and reason in the history only for commands sent through this service', async () => {
     await steps.create('unknown-asked').set('Prefer', 'wait=10').expect(200)
-    const by = { kind: 'apiKey', id: 'all', onBehalfOf: 'mia' }
+    const requester = { kind: 'apiKey', id: 'all', onBehalfOf: 'mia' }
     const change = world.api('put', '/v1/rooms/unknown-asked/owner').set('Prefer', 'wait=10').set('On-Behalf-Of', 'mia')
     await change.send({ newOwner: 'ben', reason: 'holiday' }).expect(200)
     await steps.act('rename', 'unknown-asked', { account: 'ben', roomName: 'Other' })
@@ -197,25 +197,25 @@ describe('the ledger, when a value is uncertain', () => {
       async () => (await get('/v1/rooms/unknown-asked/history', { include: 'operations' })).items,
       (items) => items.some(({ type }: { type: string }) => type === 'RoomUpdated'),
     )
-    const of = (type: string) => entries.findLast((entry: { type: string }) => entry.type === type)
-    expect(of('OwnerChanged')).toMatchObject({ requestedBy: by, reason: 'holiday' })
-    expect(of('OwnerChangeRequested')).toMatchObject({ requestedBy: by, reason: 'holiday' })
-    expect(of('RequestAccepted')).toMatchObject({ requestedBy: by })
-    expect(of('RoomCreated').requestedBy).toEqual({ kind: 'apiKey', id: 'all' })
-    expect(of('RoomUpdated')).not.toHaveProperty('requestedBy')
-    expect(of('RoomUpdated')).not.toHaveProperty('reason')
+    const findLastEntry = (type: string) => entries.findLast((entry: { type: string }) => entry.type === type)
+    expect(findLastEntry('OwnerChanged')).toMatchObject({ requestedBy: requester, reason: 'holiday' })
+    expect(findLastEntry('OwnerChangeRequested')).toMatchObject({ requestedBy: requester, reason: 'holiday' })
+    expect(findLastEntry('RequestAccepted')).toMatchObject({ requestedBy: requester })
+    expect(findLastEntry('RoomCreated').requestedBy).toEqual({ kind: 'apiKey', id: 'all' })
+    expect(findLastEntry('RoomUpdated')).not.toHaveProperty('requestedBy')
+    expect(findLastEntry('RoomUpdated')).not.toHaveProperty('reason')
   })
 
   it('explains in the printable report and the export that the owner is unknown for a period after a lost callback', async () => {
     const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
-    const words = `unknown between ${at(0)} and ${at(10)}`
-    expect(report.text).toContain(`Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
-    expect(report.text.replaceAll(/<.?time>/g, '').split(words).length - 1).toBeGreaterThanOrEqual(3)
+    const unknownPeriod = `unknown between ${at(0)} and ${at(10)}`
+    expect(report.text).toContain(`Life 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
+    expect(report.text.replaceAll(/<.?time>/g, '').split(unknownPeriod).length - 1).toBeGreaterThanOrEqual(3)
     const ndjson = await fetch(`${world.url}/v1/audit/export?roomId=unknown-gap`, { headers: { Authorization: `Bearer ${world.secret}` } })
     expect(JSON.parse((await ndjson.text()).split('\n')[0]!).notes).toEqual([
-      `Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
+      `Life 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
     ])
     const csv = await world.api('get', '/v1/audit/export').query({ roomId: 'unknown-gap', format: 'csv' }).expect(200)
-    expect(csv.text).toContain(words)
+    expect(csv.text).toContain(unknownPeriod)
   })
 })

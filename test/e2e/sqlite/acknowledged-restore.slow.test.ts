@@ -86,8 +86,8 @@ describe('the service, after restoring a backup that is older than the last publ
     const { world, steps, audit, beforeBackup, afterBackup, restore } = await setUp()
     await restore()
     await audit.acknowledge('disk failure').expect(201)
-    const blamesRestore = { code: 1, stdout: expect.stringMatching(/Cause: .*lost in a restore.*disk failure/) }
-    expect(await audit.verify('', afterBackup)).toMatchObject(blamesRestore)
+    const failureDueToRestore = { code: 1, stdout: expect.stringMatching(/Cause: .*lost in a restore.*disk failure/) }
+    expect(await audit.verify('', afterBackup)).toMatchObject(failureDueToRestore)
     await steps.update('show', { roomName: 'Second' }).set('Prefer', 'wait=10').expect(200)
 
     for (const filter of ['', 'roomId=show', 'account=nobody', 'types=RoomCreated', 'to=2020-01-01T00:00:00Z']) {
@@ -95,7 +95,7 @@ describe('the service, after restoring a backup that is older than the last publ
         code: 0,
         stdout: expect.stringMatching(/consistent with the older checkpoint[^]*restore 1, acknowledged by all .*disk failure/),
       })
-      expect(await audit.verify(`${filter}&consistentWith=${afterBackup.size}`, afterBackup)).toMatchObject(blamesRestore)
+      expect(await audit.verify(`${filter}&consistentWith=${afterBackup.size}`, afterBackup)).toMatchObject(failureDueToRestore)
       expect((await audit.download(`/v1/audit/export?format=csv&${filter}`)).text).toMatch(/RestoreAcknowledged.*disk failure/)
     }
     await world.api('get', `/v1/audit/export?size=${beforeBackup.size}`).expect(400)

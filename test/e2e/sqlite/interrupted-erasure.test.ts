@@ -23,25 +23,25 @@ it('an erasure that was interrupted by a full disk finishes without a restart or
   const world = await createWorld()
   onTestFinished(() => world.close())
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
-  let at = Date.now() - 60_000
+  let eventTime = Date.now() - 60_000
   for (const RoomId of [`live_${account}`, 'second']) {
     const created = { CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId, Owner_Account: account } }
     const destroyed = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId, EventType: 'DestroyByUser' }
     for (const body of [created, destroyed]) {
-      await world.callback({ ...body, Operator_Account: account, EventTime: (at += 1_000) }).expect(200)
+      await world.callback({ ...body, Operator_Account: account, EventTime: (eventTime += 1_000) }).expect(200)
     }
   }
 
   const freeDisk = fillDiskFor('second')
-  const failed = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(503)
-  expect(failed.body.detail).not.toMatch(/nothing was/i)
+  const failedResponse = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(503)
+  expect(failedResponse.body.detail).not.toMatch(/nothing was/i)
   expect((await get('/v1/erasures')).items).toMatchObject([{ status: 'running' }])
   await get(`/v1/accounts/${account}/ownerships`)
   freeDisk()
 
   await eventually(async () => (await get('/v1/erasures')).items[0].status === 'done')
-  const repeated = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
-  expect((await get('/v1/erasures')).items).toMatchObject([{ erasureId: repeated.body.erasureId, rooms: 2 }])
+  const repeatedResponse = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
+  expect((await get('/v1/erasures')).items).toMatchObject([{ erasureId: repeatedResponse.body.erasureId, rooms: 2 }])
   expect((await get('/v1/rooms?sort=roomId')).items).toMatchObject([
     { roomId: 'live_erased:1', owner: 'erased:1' },
     { roomId: 'second', owner: 'erased:1' },
@@ -52,6 +52,6 @@ it('an erasure that was interrupted by a full disk finishes without a restart or
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')
   }
-  const exported = await fetch(`${world.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
-  expect(await verifyExport(readExportLines(exported.body!), trust)).toMatchObject({ ok: true, findings: [] })
+  const exportResponse = await fetch(`${world.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
+  expect(await verifyExport(readExportLines(exportResponse.body!), trust)).toMatchObject({ ok: true, findings: [] })
 })

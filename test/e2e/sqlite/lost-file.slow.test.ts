@@ -12,16 +12,19 @@ describe('a running service that loses its ledger file', () => {
   })
   afterEach(() => world.close())
 
-  let moment = 1_790_000_000_000
-  const tell = () => {
-    const info = { RoomId: 'told', RoomName: `Name ${(moment += 1000)}` }
-    return world.callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: moment, RoomInfo: info })
+  let eventTime = 1_790_000_000_000
+  const sendCallback = () => {
+    const info = { RoomId: 'told', RoomName: `Name ${(eventTime += 1000)}` }
+    return world.callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: eventTime, RoomInfo: info })
   }
-  const ready = async (): Promise<number> => (await world.anonymous.get('/health/ready')).status
+  const getReadinessStatus = async (): Promise<number> => (await world.anonymous.get('/health/ready')).status
 
   it.each<[string, () => void]>([
     ['deleted', () => rmSync(file)],
-    ['deleted along with its auxiliary files', () => ['', '-wal', '-shm', '-head', '-lock'].forEach((end) => rmSync(`${file}${end}`))],
+    [
+      'deleted along with its auxiliary files',
+      () => ['', '-wal', '-shm', '-head', '-lock'].forEach((suffix) => rmSync(`${file}${suffix}`)),
+    ],
     ['moved away', () => renameSync(file, `${file}.old`)],
     [
       'replaced by a backup',
@@ -30,25 +33,25 @@ describe('a running service that loses its ledger file', () => {
         renameSync(`${file}.backup`, file)
       },
     ],
-  ])('returns 503 for callbacks, commands, and readiness checks when the file is %s, but keeps serving reads', async (_, lose) => {
-    expect([(await tell()).status, await ready()]).toEqual([200, 200])
-    lose()
-    const refused = await eventually(tell, ({ status }) => status !== 200)
-    expect(refused).toMatchObject({ status: 503, body: { type: '/problems/store-unavailable' } })
-    expect(refused.headers['retry-after']).toMatch(/^\d+$/)
-    await eventually(ready, (status) => status === 503)
+  ])('returns 503 for callbacks, commands, and readiness checks when the file is %s, but keeps serving reads', async (_, loseFile) => {
+    expect([(await sendCallback()).status, await getReadinessStatus()]).toEqual([200, 200])
+    loseFile()
+    const response = await eventually(sendCallback, ({ status }) => status !== 200)
+    expect(response).toMatchObject({ status: 503, body: { type: '/problems/store-unavailable' } })
+    expect(response.headers['retry-after']).toMatch(/^\d+$/)
+    await eventually(getReadinessStatus, (status) => status === 503)
     expect((await world.api('post', '/v1/rooms').send({ roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(503)
     expect((await world.api('get', '/v1/rooms/told')).status).toBe(200)
     expect((await world.anonymous.get('/health/live')).status).toBe(200)
-    expect((await tell()).status).toBe(503)
+    expect((await sendCallback()).status).toBe(503)
   })
 
   it('recovers automatically once the file is restored', async () => {
-    await tell().expect(200)
+    await sendCallback().expect(200)
     renameSync(file, `${file}.away`)
-    await eventually(ready, (status) => status === 503)
+    await eventually(getReadinessStatus, (status) => status === 503)
     renameSync(`${file}.away`, file)
-    await eventually(ready, (status) => status === 200)
-    await tell().expect(200)
+    await eventually(getReadinessStatus, (status) => status === 200)
+    await sendCallback().expect(200)
   })
 })

@@ -20,64 +20,64 @@ import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../supp
  * stored as new callbacks, and an operation that was wrongly confirmed. The signing key in it is used only by this fixture.
  */
 const fixture = fileURLToPath(new URL('../../fixtures/data-folder-before-bounds.tgz', import.meta.url))
-const T = Date.UTC(2026, 2, 26, 12)
-const at = (seconds: number): string => new Date(T + 1000 * seconds).toISOString()
+const baseTime = Date.UTC(2026, 2, 26, 12)
+const at = (seconds: number): string => new Date(baseTime + 1000 * seconds).toISOString()
 
 describe('the service, on a data directory from a pre-release version', () => {
-  let folder: string
+  let directory: string
   let service: RunningService
   let sandbox: Sandbox
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-older-'))
-    execFileSync('tar', ['-xzf', fixture, '-C', folder])
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-older-'))
+    execFileSync('tar', ['-xzf', fixture, '-C', directory])
     const hash = createHash('sha256').update('fixture-secret').digest('hex')
     const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin']
-    await writeFile(join(folder, 'keys.json'), JSON.stringify([{ id: 'all', sha256: hash, scopes }]))
+    await writeFile(join(directory, 'keys.json'), JSON.stringify([{ id: 'all', sha256: hash, scopes }]))
     sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
     await sandbox.listen(0)
-    service = await start(join(folder, 'data'), `sqlite:${join(folder, 'data', 'room-ledger.db')}`)
+    service = await start(join(directory, 'data'), `sqlite:${join(directory, 'data', 'room-ledger.db')}`)
   })
   const start = async (dataDir: string, store: string): Promise<RunningService> => {
-    const started = await startService({
+    const newService = await startService({
       PORT: '0',
       DATA_DIR: dataDir,
       EVENT_STORE_URL: store,
-      AUDIT_SIGNING_KEY_FILE: join(folder, 'data', 'audit-key.pem'),
+      AUDIT_SIGNING_KEY_FILE: join(directory, 'data', 'audit-key.pem'),
       LIVE_BASE_URL: sandbox.url,
       LIVE_SDK_APP_ID: String(sdkAppId),
       LIVE_ADMIN_ACCOUNT: adminAccount,
       LIVE_SECRET_KEY: secretKey,
       LIVE_CALLBACK_TOKEN: token,
-      API_KEYS_FILE: join(folder, 'keys.json'),
+      API_KEYS_FILE: join(directory, 'keys.json'),
       LOG_LEVEL: 'fatal',
       RECONCILE_RATE: '0',
     })
     await eventually(
-      () => get('/v1/projections', started),
+      () => get('/v1/projections', newService),
       ({ items }) => items.every(({ caughtUp }: { caughtUp: boolean }) => caughtUp),
     )
-    return started
+    return newService
   }
   afterAll(async () => {
     await service.stop()
     await sandbox.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
-  const ask = (path: string, of = service) => request(of.url).get(path).set('Authorization', 'Bearer fixture-secret')
-  const get = async (path: string, of = service) => (await ask(path, of)).body
-  const room = (id: string, query = '') => get(`/v1/rooms/${id}${query}`)
-  const owners = (id: string) => get(`/v1/rooms/${id}/owners`)
-  const history = async (id: string) => (await get(`/v1/rooms/${id}/history?limit=500`)).items
-  const chain = async (id: string) => (await owners(id)).items.map(({ to, link }: { to: string; link: string }) => [to, link])
+  const sendGet = (path: string, instance = service) => request(instance.url).get(path).set('Authorization', 'Bearer fixture-secret')
+  const get = async (path: string, instance = service) => (await sendGet(path, instance)).body
+  const getRoom = (id: string, query = '') => get(`/v1/rooms/${id}${query}`)
+  const getOwners = (id: string) => get(`/v1/rooms/${id}/owners`)
+  const getHistory = async (id: string) => (await get(`/v1/rooms/${id}/history?limit=500`)).items
+  const getOwnerLinks = async (id: string) => (await getOwners(id)).items.map(({ to, link }: { to: string; link: string }) => [to, link])
 
   it('reports time bounds for a change whose callback was lost', async () => {
-    expect(await room('gap', `?at=${at(5)}`)).toMatchObject({
+    expect(await getRoom('gap', `?at=${at(5)}`)).toMatchObject({
       owner: null,
       uncertain: [{ candidates: ['anna', 'ben'], after: at(0), by: at(10) }],
     })
-    expect(await chain('gap')).toEqual([
+    expect(await getOwnerLinks('gap')).toEqual([
       ['anna', 'first'],
       ['ben', 'inferred'],
       ['carla', 'gap'],
@@ -85,23 +85,28 @@ describe('the service, on a data directory from a pre-release version', () => {
   })
 
   it('orders events with implausible timestamps by the time they were stored', async () => {
-    expect(await room('future-owner')).toMatchObject({ owner: 'carla', life: 1 })
-    expect(await chain('future-owner')).toEqual([
+    expect(await getRoom('future-owner')).toMatchObject({ owner: 'carla', life: 1 })
+    expect(await getOwnerLinks('future-owner')).toEqual([
       ['anna', 'first'],
       ['ben', 'continuous'],
       ['carla', 'continuous'],
     ])
-    expect(await room('future-destroy')).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
-    expect(await room('seconds')).toMatchObject({ life: 1, owner: 'ben' })
-    expect(await room('one')).toMatchObject({ life: 1, info: { roomName: 'Second' } })
-    const [, wrong] = await history('one')
-    expect(wrong).toMatchObject({ claimedAt: '1970-01-01T00:00:00.001Z', timeSource: 'received', occurredAt: wrong.recordedAt, life: 1 })
+    expect(await getRoom('future-destroy')).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
+    expect(await getRoom('seconds')).toMatchObject({ life: 1, owner: 'ben' })
+    expect(await getRoom('one')).toMatchObject({ life: 1, info: { roomName: 'Second' } })
+    const [, misdatedEntry] = await getHistory('one')
+    expect(misdatedEntry).toMatchObject({
+      claimedAt: '1970-01-01T00:00:00.001Z',
+      timeSource: 'received',
+      occurredAt: misdatedEntry.recordedAt,
+      life: 1,
+    })
   })
 
   it('counts a duplicate callback only once even if its JSON is formatted differently', async () => {
-    expect(await room('twice')).toMatchObject({ life: 1, owner: 'ben' })
-    expect((await history('twice')).map(({ type }: { type: string }) => type)).toEqual(['RoomCreated', 'OwnerChanged'])
-    expect(await owners('twice')).toMatchObject({ continuous: true, items: [{ to: 'anna' }, { to: 'ben' }] })
+    expect(await getRoom('twice')).toMatchObject({ life: 1, owner: 'ben' })
+    expect((await getHistory('twice')).map(({ type }: { type: string }) => type)).toEqual(['RoomCreated', 'OwnerChanged'])
+    expect(await getOwners('twice')).toMatchObject({ continuous: true, items: [{ to: 'anna' }, { to: 'ben' }] })
   })
 
   it('ignores a redelivered callback regardless of its JSON whitespace and key order', async () => {
@@ -111,9 +116,9 @@ describe('the service, on a data directory from a pre-release version', () => {
       OriginalOwner_Account: 'anna',
       CurrentOwner_Account: 'ben',
       Operator_Account: 'anna',
-      EventTime: T + 1000,
+      EventTime: baseTime + 1000,
     }
-    const before = (await room('twice')).revision
+    const before = (await getRoom('twice')).revision
     for (const text of [
       JSON.stringify(body),
       JSON.stringify(body, null, 2),
@@ -128,21 +133,21 @@ describe('the service, on a data directory from a pre-release version', () => {
       }
       await request(service.url).post('/callbacks/live').query(query).set('Content-Type', 'application/json').send(text).expect(200)
     }
-    expect((await room('twice')).revision).toBe(before)
+    expect((await getRoom('twice')).revision).toBe(before)
   })
 
   it('takes the last owner of a destroyed room from the destroy callback', async () => {
-    expect(await room('last-owner')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
-    expect(await owners('last-other')).toMatchObject({ continuous: false, gaps: [{ expected: 'anna', found: 'ben' }] })
+    expect(await getRoom('last-owner')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
+    expect(await getOwners('last-other')).toMatchObject({ continuous: false, gaps: [{ expected: 'anna', found: 'ben' }] })
   })
 
   it('applies the current rules to timestamp ties, rooms re-created within one second, and late create callbacks', async () => {
     for (const id of ['tie-1', 'tie-2', 'tie-3', 'tie-4']) {
-      expect((await room(id)).owner).toBe('c')
-      expect((await owners(id)).continuous).toBe(true)
+      expect((await getRoom(id)).owner).toBe('c')
+      expect((await getOwners(id)).continuous).toBe(true)
     }
-    expect(await room('again')).toMatchObject({ life: 2, createdAt: at(5.3) })
-    const last = (await history('late')).at(-1)
+    expect(await getRoom('again')).toMatchObject({ life: 2, createdAt: at(5.3) })
+    const last = (await getHistory('late')).at(-1)
     expect(last).toMatchObject({ life: 1, changes: [{ field: 'owner', before: 'ann', after: 'bob', applied: true }] })
   })
 
@@ -153,7 +158,7 @@ describe('the service, on a data directory from a pre-release version', () => {
   })
 
   it('reports a time range instead of an exact time for a change found by reconciliation', async () => {
-    const { items } = await owners('looked')
+    const { items } = await getOwners('looked')
     expect(items).toMatchObject([
       { to: 'anna', until: null, untilWithin: {} },
       { to: 'ben', since: null, sinceWithin: {}, until: null, untilWithin: {} },
@@ -161,59 +166,59 @@ describe('the service, on a data directory from a pre-release version', () => {
   })
 
   it('keeps the state and owner trail of an ordinary room, including who requested each change', async () => {
-    expect(await room('usual')).toMatchObject({ owner: 'ben', life: 1, status: 'active' })
-    expect((await owners('usual')).items.at(-1)).toMatchObject({ to: 'ben', reason: 'holiday', requestedBy: { id: 'all' } })
+    expect(await getRoom('usual')).toMatchObject({ owner: 'ben', life: 1, status: 'active' })
+    expect((await getOwners('usual')).items.at(-1)).toMatchObject({ to: 'ben', reason: 'holiday', requestedBy: { id: 'all' } })
   })
 
   it('parses and stores a previously quarantined callback when it is replayed', async () => {
     const { items } = await get('/v1/quarantine')
     expect(items).toHaveLength(1)
-    const replayed = await request(service.url)
+    const response = await request(service.url)
       .post(`/v1/quarantine/${items[0].eventId}/replay`)
       .set('Authorization', 'Bearer fixture-secret')
-    expect([replayed.status, replayed.body.result]).toEqual([200, 'recorded'])
-    expect(await room('odd')).toMatchObject({ info: { roomName: 'Odd', maxMemberCount: 300, category: [1, 2] } })
+    expect([response.status, response.body.result]).toEqual([200, 'recorded'])
+    expect(await getRoom('odd')).toMatchObject({ info: { roomName: 'Odd', maxMemberCount: 300, category: [1, 2] } })
   })
 
   it('can still produce proofs for earlier checkpoints', async () => {
-    const { body } = await ask('/v1/audit/checkpoints')
+    const { body } = await sendGet('/v1/audit/checkpoints')
     const size = body.items.at(-1).size
-    await ask('/v1/audit/checkpoints/latest').expect(200)
-    await ask(`/v1/audit/proofs/consistency?from=${body.items[0].size}&to=${size}`).expect(200)
+    await sendGet('/v1/audit/checkpoints/latest').expect(200)
+    await sendGet(`/v1/audit/proofs/consistency?from=${body.items[0].size}&to=${size}`).expect(200)
   })
 
   it('returns the same responses after a migration to EventStoreDB', async () => {
     const { items: rooms } = await get('/v1/rooms?limit=500')
-    const paths = rooms.flatMap(({ roomId }: { roomId: string }) =>
+    const roomPaths = rooms.flatMap(({ roomId }: { roomId: string }) =>
       ['', `?at=${at(5)}`, '/history?include=operations', '/owners', `/owners?at=${at(5)}`, '/operations'].map(
         (path) => `/v1/rooms/${roomId}${path}`,
       ),
     )
-    const accounts = ['anna', 'ben', 'carla', 'a', 'b', 'c'].flatMap((account) =>
+    const accountPaths = ['anna', 'ben', 'carla', 'a', 'b', 'c'].flatMap((account) =>
       ['', `?at=${at(5)}`].map((query) => `/v1/accounts/${account}/ownerships${query}`),
     )
-    const all = [...paths, ...accounts, '/v1/rooms?limit=500']
+    const allPaths = [...roomPaths, ...accountPaths, '/v1/rooms?limit=500']
     // Each problem has its own request ID.
-    const answerTo = async (path: string) => ({ ...(await get(path)), requestId: undefined })
-    const here = await Promise.all(all.map(answerTo))
+    const getComparableBody = async (path: string) => ({ ...(await get(path)), requestId: undefined })
+    const sqliteResponses = await Promise.all(allPaths.map(getComparableBody))
     await service.stop()
 
     const double = await startDouble()
     const [source, target] = await Promise.all([
-      openSqliteEventStore(join(folder, 'data', 'room-ledger.db')),
+      openSqliteEventStore(join(directory, 'data', 'room-ledger.db')),
       openEsdbStoreWithoutProjections({ connectionString: double.url }),
     ])
     await copyLog(source.readAll(), target, () => undefined)
     await Promise.all([source.close(), target.close()])
-    service = await start(join(folder, 'other'), double.url)
+    service = await start(join(directory, 'other'), double.url)
     await eventually(
       () => get('/v1/rooms?limit=500'),
       ({ items }) => items.length === rooms.length,
     )
-    const there = await Promise.all(all.map(answerTo))
-    expect(there).toEqual(here)
+    const eventStoreDbResponses = await Promise.all(allPaths.map(getComparableBody))
+    expect(eventStoreDbResponses).toEqual(sqliteResponses)
     await service.stop()
     await double.close()
-    service = await start(join(folder, 'data'), `sqlite:${join(folder, 'data', 'room-ledger.db')}`)
+    service = await start(join(directory, 'data'), `sqlite:${join(directory, 'data', 'room-ledger.db')}`)
   })
 })

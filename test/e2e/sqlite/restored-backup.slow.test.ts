@@ -15,16 +15,16 @@ import { serve, urlOf } from '../../support/program.js'
 
 const startedAt = Date.now() - 3_600_000
 
-interface Running {
+interface ServiceHandle {
   readonly url: string
   stop(): Promise<void>
-  /** Waits for a program to exit and returns its output. */
+  /** Returns the output so far. Available only when the service runs as a separate process. */
   output?(): string
 }
-type Start = (folder: string, env: Readonly<Record<string, string>>) => Promise<Running>
-const inThisProcess: Start = (_, env) => startService({ ...env, LOG_LEVEL: 'fatal' })
-const asProgram: Start = async (folder, env) => {
-  const program = serve(folder, env)
+type Launcher = (directory: string, env: Readonly<Record<string, string>>) => Promise<ServiceHandle>
+const launchInProcess: Launcher = (_, env) => startService({ ...env, LOG_LEVEL: 'fatal' })
+const launchAsProgram: Launcher = async (directory, env) => {
+  const program = serve(directory, env)
   const stop = async (): Promise<void> => {
     program.kill('SIGTERM')
     expect((await program.ended).code).toBe(0)
@@ -33,32 +33,32 @@ const asProgram: Start = async (folder, env) => {
 }
 
 /** These tests run the service on SQLite, stop it, and replace its files, as an operator would. */
-describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
-  ['a directory', createDirectoryTestSink, inThisProcess],
+describe.each<[string, () => Promise<TestCheckpointSink>, Launcher]>([
+  ['a directory', createDirectoryTestSink, launchInProcess],
   // Node loads extra certificate authorities only at process start.
-  ['an HTTPS endpoint', startHttpsTestSink, asProgram],
-])('a service that copies its checkpoints to %s', (_, openSink, usual) => {
-  let folder: string
+  ['an HTTPS endpoint', startHttpsTestSink, launchAsProgram],
+])('a service that copies its checkpoints to %s', (_, openSink, defaultLauncher) => {
+  let directory: string
   let file: string
   let sink: TestCheckpointSink
   let secret: string
-  let service: Running | undefined
-  let sent = 0
+  let service: ServiceHandle | undefined
+  let sentCount = 0
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-backup-'))
-    file = join(folder, 'ledger.db')
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-backup-'))
+    file = join(directory, 'ledger.db')
     sink = await openSink()
-    secret = (await writeKey(folder)).secret
+    secret = (await writeKey(directory)).secret
   })
   afterEach(async () => {
     await stop()
     await sink.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
-  const start = async (how = usual) => {
-    const env = { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, AUDIT_CHECKPOINT_INTERVAL_MS: '200' }
-    service = await how(folder, { ...env, ...sink.env })
+  const start = async (launch = defaultLauncher) => {
+    const env = { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, AUDIT_CHECKPOINT_INTERVAL_MS: '200' }
+    service = await launch(directory, { ...env, ...sink.env })
     const { url } = service
     const headers = { Authorization: `Bearer ${secret}` }
     return {
@@ -66,14 +66,14 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
       send: async (count: number) => {
         const vendor = createCallbackClient(url, 1)
         for (let n = 0; n < count; n += 1) {
-          await vendor.send(buildLoadCallback(10_000, sent++, startedAt).body)
+          await vendor.send(buildLoadCallback(10_000, sentCount++, startedAt).body)
         }
         await vendor.close()
       },
       signing: async () => (await callWith(secret)(`${url}/health/ready`, 'GET')).body.info.audit,
       latest: async () => {
-        const answer = await fetch(`${url}/v1/audit/checkpoints/latest`, { headers })
-        return { status: answer.status, text: await answer.text() }
+        const response = await fetch(`${url}/v1/audit/checkpoints/latest`, { headers })
+        return { status: response.status, text: await response.text() }
       },
       metrics: async () => (await fetch(`${url}/metrics`)).text(),
       call: callWith(secret),
@@ -83,8 +83,8 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     await service?.stop()
     service = undefined
   }
-  const files = ['', '-head']
-  const leftovers = ['-wal', '-shm']
+  const backupSuffixes = ['', '-head']
+  const walSuffixes = ['-wal', '-shm']
 
   it('stops signing and reports the problem after a backup is restored, but keeps serving rooms', async () => {
     const first = await start()
@@ -94,51 +94,51 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
       (note) => note !== undefined,
     )
     await stop()
-    for (const end of files) {
-      copyFileSync(file + end, `${file}${end}.backup`)
+    for (const suffix of backupSuffixes) {
+      copyFileSync(file + suffix, `${file}${suffix}.backup`)
     }
     const second = await start()
     await second.send(5)
     const { text } = await second.latest()
     expect(text).toContain(originForTests)
     await stop()
-    const last = await sink.read('latest.txt')
-    expect(await sink.read(`checkpoint-${Number(last?.split('\n')[1])}.txt`)).toBe(last)
-    expect(Number(last?.split('\n')[1])).toBeGreaterThanOrEqual(11)
+    const lastCheckpoint = await sink.read('latest.txt')
+    expect(await sink.read(`checkpoint-${Number(lastCheckpoint?.split('\n')[1])}.txt`)).toBe(lastCheckpoint)
+    expect(Number(lastCheckpoint?.split('\n')[1])).toBeGreaterThanOrEqual(11)
 
-    for (const end of leftovers) {
-      rmSync(file + end, { force: true })
+    for (const suffix of walSuffixes) {
+      rmSync(file + suffix, { force: true })
     }
-    for (const end of files) {
-      copyFileSync(`${file}${end}.backup`, file + end)
+    for (const suffix of backupSuffixes) {
+      copyFileSync(`${file}${suffix}.backup`, file + suffix)
     }
-    const restored = await start(asProgram)
-    const told = await eventually(restored.signing, ({ signing }) => signing !== 'ok')
-    expect(told).toMatchObject({ status: 'up', signing: 'inconsistent' })
-    const refused = await restored.latest()
-    expect([refused.status, JSON.parse(refused.text)]).toEqual([
+    const restoredService = await start(launchAsProgram)
+    const auditHealth = await eventually(restoredService.signing, ({ signing }) => signing !== 'ok')
+    expect(auditHealth).toMatchObject({ status: 'up', signing: 'inconsistent' })
+    const response = await restoredService.latest()
+    expect([response.status, JSON.parse(response.text)]).toEqual([
       409,
       expect.objectContaining({
         type: '/problems/ledger-inconsistent',
         detail: expect.stringMatching(/the sink has a checkpoint of \d+ events, but the log has only \d+/),
       }),
     ])
-    expect(await restored.metrics()).toMatch(/^room_ledger_audit_refused 1$/m)
+    expect(await restoredService.metrics()).toMatch(/^room_ledger_audit_refused 1$/m)
     const { roomId } = buildLoadCallback(10_000, 0, startedAt)
-    expect((await restored.call(`${restored.url}/v1/rooms/${roomId}`, 'GET')).status).toBe(200)
+    expect((await restoredService.call(`${restoredService.url}/v1/rooms/${roomId}`, 'GET')).status).toBe(200)
     // New events do not repair the log, because they form a different history.
-    await restored.send(20)
+    await restoredService.send(20)
     await eventually(
-      async () => (await restored.signing()).size,
-      (size) => size > Number(last?.split('\n')[1]),
+      async () => (await restoredService.signing()).size,
+      (size) => size > Number(lastCheckpoint?.split('\n')[1]),
     )
     await new Promise((resolve) => setTimeout(resolve, 500))
-    expect(await restored.signing()).toMatchObject({ signing: 'inconsistent' })
+    expect(await restoredService.signing()).toMatchObject({ signing: 'inconsistent' })
     const program = service!
     await stop()
     expect(program.output!()).toMatch(/Checkpoint signing is suspended: the sink has a checkpoint of/)
     expect(program.output!()).not.toMatch(/p%40ss|p@ss|token=t/)
-    expect(await sink.read('latest.txt')).toBe(last)
+    expect(await sink.read('latest.txt')).toBe(lastCheckpoint)
   })
 
   it('uses new checkpoint file names after each acknowledged restore, even if the same backup is restored again', async () => {
@@ -149,8 +149,8 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
 
     for (const number of [1, 2]) {
       await stop()
-      for (const end of [...leftovers, '-head']) {
-        rmSync(file + end, { force: true })
+      for (const suffix of [...walSuffixes, '-head']) {
+        rmSync(file + suffix, { force: true })
       }
       copyFileSync(`${file}.backup`, file)
       const { url, call } = await start()
@@ -167,7 +167,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     await first.send(5)
     expect((await first.latest()).status).toBe(200)
     await stop()
-    const last = await sink.read('latest.txt')
+    const lastCheckpoint = await sink.read('latest.txt')
 
     using db = new DatabaseSync(file)
     const row = db
@@ -179,19 +179,19 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     expect(data).not.toBe(row.data)
     db.prepare('UPDATE events SET data = ?, checksum = ? WHERE position = ?').run(data, computeRowChecksum({ ...row, data }), row.position)
     db.close()
-    rmSync(join(folder, 'derived', 'audit.db'))
-    const altered = await start()
-    expect(await eventually(altered.signing, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
-    expect(await altered.latest()).toMatchObject({
+    rmSync(join(directory, 'derived', 'audit.db'))
+    const tamperedService = await start()
+    expect(await eventually(tamperedService.signing, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
+    expect(await tamperedService.latest()).toMatchObject({
       status: 409,
       text: expect.stringMatching(/the store has a checkpoint of \d+ events with the root/),
     })
-    const size = Number(last?.split('\n')[1])
-    expect(await altered.call(`${altered.url}/v1/audit/export?size=${size}`, 'GET')).toMatchObject({
+    const size = Number(lastCheckpoint?.split('\n')[1])
+    expect(await tamperedService.call(`${tamperedService.url}/v1/audit/export?size=${size}`, 'GET')).toMatchObject({
       status: 409,
       body: { detail: `The log does not match the signed checkpoint of size ${size}.` },
     })
     await stop()
-    expect(await sink.read('latest.txt')).toBe(last)
+    expect(await sink.read('latest.txt')).toBe(lastCheckpoint)
   })
 })

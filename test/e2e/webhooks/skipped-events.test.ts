@@ -6,32 +6,34 @@ describe('webhook delivery', () => {
   const { as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
   it('blocks only the affected room until an undeliverable event is skipped', async () => {
-    const poison = 'poisoned'
-    const one = await receiver(({ body }) => (body.includes(`"subject":"${poison}","time"`) && body.includes('"revision":1') ? 500 : 204))
-    await put('skips', { url: one.url, from: 'now' }).expect(201)
-    await rename(poison, 3)
+    const failingRoomId = 'poisoned'
+    const endpoint = await receiver(({ body }) =>
+      body.includes(`"subject":"${failingRoomId}","time"`) && body.includes('"revision":1') ? 500 : 204,
+    )
+    await put('skips', { url: endpoint.url, from: 'now' }).expect(201)
+    await rename(failingRoomId, 3)
     await rename('healthy', 2)
-    const taken = (room: string) =>
-      one.deliveries.map(({ body }) => JSON.parse(body) as DeliveredEvent).filter(({ subject }) => subject === room)
-    await eventually(() => taken('healthy').length === 2)
+    const getDeliveredEvents = (room: string) =>
+      endpoint.deliveries.map(({ body }) => JSON.parse(body) as DeliveredEvent).filter(({ subject }) => subject === room)
+    await eventually(() => getDeliveredEvents('healthy').length === 2)
     const { position } = (
       await eventually(
         () => look('skips'),
         ({ waitingRooms }) => waitingRooms.length === 1,
       )
     ).waitingRooms[0]
-    const [stuck] = (await eventsOf(poison)).slice(1)
-    expect(position).toBe((await eventsOf(poison))[0]!.cursor)
-    await post('skips/skip', { cursor: stuck!.cursor }).expect(200)
-    await eventually(() => taken(poison).some(({ revision }) => revision === 2))
+    const [stuckEvent] = (await eventsOf(failingRoomId)).slice(1)
+    expect(position).toBe((await eventsOf(failingRoomId))[0]!.cursor)
+    await post('skips/skip', { cursor: stuckEvent!.cursor }).expect(200)
+    await eventually(() => getDeliveredEvents(failingRoomId).some(({ revision }) => revision === 2))
     await eventually(async () => (await look('skips')).waitingRooms.length === 0)
     expect((await post('skips/skip', { cursor: 'nothing' }).expect(400)).body.errors).toHaveProperty('cursor')
     await as('analytics', 'delete', '/skips').expect(204)
   })
 
-  it("skips an event that has not been sent yet and still delivers the room's other events", async () => {
-    const one = await receiver()
-    await put('ahead', { url: one.url, from: 'now' }).expect(201)
+  it("skips a room's unsent events up to the cursor, and still delivers its later events and those of other rooms", async () => {
+    const endpoint = await receiver()
+    await put('ahead', { url: endpoint.url, from: 'now' }).expect(201)
     await post('ahead/pause').expect(200)
     await rename('left-out', 3)
     await rename('passed', 2)
@@ -39,11 +41,11 @@ describe('webhook delivery', () => {
     const cursor = (await eventsOf('left-out'))[2]!.cursor
     expect((await post('ahead/skip', { cursor }).expect(200)).body.lag).toBe(3)
     await post('ahead/resume').expect(200)
-    await arrived(one, 3)
-    const sent = one.deliveries
+    await arrived(endpoint, 3)
+    const deliveredEvents = endpoint.deliveries
       .map(({ body }) => JSON.parse(body) as DeliveredEvent)
       .map(({ subject, revision }) => `${subject} ${revision}`)
-    expect(sent.toSorted()).toEqual(['left-out 3', 'passed 0', 'passed 1'])
+    expect(deliveredEvents.toSorted()).toEqual(['left-out 3', 'passed 0', 'passed 1'])
     await as('analytics', 'delete', '/ahead').expect(204)
   })
 

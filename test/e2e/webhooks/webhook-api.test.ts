@@ -11,15 +11,15 @@ describe('the webhook API', () => {
   it('accepts a repeated PUT with the same settings, and rejects one with different settings', async () => {
     const { url } = await receiver()
     const settings = { url, roomId: 'set', types: ['RoomUpdated', 'OwnerChanged'], from: 'now', batch: 10 }
-    const made = await put('set', settings).expect(201)
-    expect(made.headers['location']).toBe('/v1/webhooks/set')
-    expect(made.body).toMatchObject({ url, roomId: 'set', batch: 10, state: 'active', secret: expect.stringMatching(/^whsec_/) })
-    const again = await put('set', { ...settings, types: settings.types.toReversed() }).expect(200)
-    expect(again.body).not.toHaveProperty('secret')
+    const creation = await put('set', settings).expect(201)
+    expect(creation.headers['location']).toBe('/v1/webhooks/set')
+    expect(creation.body).toMatchObject({ url, roomId: 'set', batch: 10, state: 'active', secret: expect.stringMatching(/^whsec_/) })
+    const repeatedPut = await put('set', { ...settings, types: settings.types.toReversed() }).expect(200)
+    expect(repeatedPut.body).not.toHaveProperty('secret')
     const changes = [{ url: `${url}/2` }, { roomId: 'other' }, { types: ['OwnerChanged'] }, { from: 'start' }, { batch: 11 }]
     const secret = `whsec_${Buffer.alloc(32, 1).toString('base64')}`
-    for (const other of [...changes, { secret }]) {
-      expect((await put('set', { ...settings, ...other }).expect(409)).body.type).toBe('/problems/webhook-exists')
+    for (const overrides of [...changes, { secret }]) {
+      expect((await put('set', { ...settings, ...overrides }).expect(409)).body.type).toBe('/problems/webhook-exists')
     }
     expect((await as('warehouse', 'put', '/set').send(settings).expect(409)).body.type).toBe('/problems/webhook-exists')
     expect((await put('own-secret', { ...settings, secret }).expect(201)).body.secret).toBe(secret)
@@ -31,15 +31,19 @@ describe('the webhook API', () => {
     await put('own', { url, roomId: 'own', from: 'now' }).expect(201)
     const calls = ['pause', 'resume', 'test', 'secret', 'seek', 'skip'].map((call) => ['post', `/own/${call}`] as const)
     for (const [method, path] of [['get', '/own'], ['get', '/own/attempts'], ['delete', '/own'], ...calls] as const) {
-      const asked = as('warehouse', method, path)
-      const answer = await (path.endsWith('seek') ? asked.send({ to: 'now' }) : path.endsWith('skip') ? asked.send({ cursor: 'a' }) : asked)
-      expect([path, answer.status, answer.body.type]).toEqual([path, 403, '/problems/forbidden'])
-      expect(JSON.stringify(answer.body)).not.toContain(url)
+      const request = as('warehouse', method, path)
+      const response = await (path.endsWith('seek')
+        ? request.send({ to: 'now' })
+        : path.endsWith('skip')
+          ? request.send({ cursor: 'a' })
+          : request)
+      expect([path, response.status, response.body.type]).toEqual([path, 403, '/problems/forbidden'])
+      expect(JSON.stringify(response.body)).not.toContain(url)
     }
     expect((await as('warehouse', 'get').expect(200)).body.items).toEqual([])
     for (const key of ['operator', 'admin']) {
-      const shown = (await as(key, 'get').expect(200)).body.items.map(({ name }: { name: string }) => name)
-      expect(shown).toContain('own')
+      const visibleNames = (await as(key, 'get').expect(200)).body.items.map(({ name }: { name: string }) => name)
+      expect(visibleNames).toContain('own')
       await as(key, 'post', '/own/pause').expect(200)
     }
     // A credential that may not read events may not have them delivered either.
@@ -69,26 +73,31 @@ describe('the webhook API', () => {
     ['types', { types: [] }],
     ['url', { url: 'nowhere' }],
     ['colour', { colour: 'red' }],
-  ])('rejects an invalid %s (%o) and names the field', async (field, bad) => {
-    const { status, body } = await put('bad', { url: 'https://example.com/', from: 'now', ...bad })
+  ])('rejects an invalid %s (%o) and names the field', async (field, invalidSettings) => {
+    const { status, body } = await put('bad', { url: 'https://example.com/', from: 'now', ...invalidSettings })
     expect([status, Object.keys(body.errors)]).toEqual([400, [field]])
     await as('analytics', 'get', '/bad').expect(404)
   })
 
   it('delivers the selected event types starting from the beginning, the current position, a cursor, or a timestamp', async () => {
     await rename('from', 4)
-    const all = await eventsOf('from')
-    const since = all[2]!.recordedtime
-    const places = { start: 4, now: 0, [all[1]!.cursor]: 2, [since]: all.filter(({ recordedtime }) => recordedtime >= since).length }
-    for (const [index, [from, count]] of Object.entries(places).entries()) {
-      const one = await receiver()
-      const none = await receiver()
-      await put(`from-${index}`, { url: one.url, roomId: 'from', from }).expect(201)
-      await put(`types-${index}`, { url: none.url, roomId: 'from', from, types: ['OwnerChanged'] }).expect(201)
-      const expected = all.slice(4 - count).map(({ revision }) => revision)
-      expect(await arrived(one, count)).toEqual(expected)
+    const events = await eventsOf('from')
+    const since = events[2]!.recordedtime
+    const expectedCountByStart = {
+      start: 4,
+      now: 0,
+      [events[1]!.cursor]: 2,
+      [since]: events.filter(({ recordedtime }) => recordedtime >= since).length,
+    }
+    for (const [index, [from, count]] of Object.entries(expectedCountByStart).entries()) {
+      const endpoint = await receiver()
+      const filteredEndpoint = await receiver()
+      await put(`from-${index}`, { url: endpoint.url, roomId: 'from', from }).expect(201)
+      await put(`types-${index}`, { url: filteredEndpoint.url, roomId: 'from', from, types: ['OwnerChanged'] }).expect(201)
+      const expected = events.slice(4 - count).map(({ revision }) => revision)
+      expect(await arrived(endpoint, count)).toEqual(expected)
       await eventually(async () => (await look(`types-${index}`)).lag === 0)
-      expect(none.deliveries).toEqual([])
+      expect(filteredEndpoint.deliveries).toEqual([])
       for (const name of ['from', 'types']) {
         await as('analytics', 'delete', `/${name}-${index}`).expect(204)
       }
@@ -97,11 +106,11 @@ describe('the webhook API', () => {
 
   it('delivers batches as arrays with one signature', async () => {
     await rename('batched', 5)
-    const one = await receiver()
-    const { secret } = (await put('batched', { url: one.url, roomId: 'batched', from: 'start', batch: 2 }).expect(201)).body
-    expect(await arrived(one, 5)).toEqual([0, 1, 2, 3, 4])
-    expect(one.deliveries).toHaveLength(3)
-    for (const { body, headers } of one.deliveries) {
+    const endpoint = await receiver()
+    const { secret } = (await put('batched', { url: endpoint.url, roomId: 'batched', from: 'start', batch: 2 }).expect(201)).body
+    expect(await arrived(endpoint, 5)).toEqual([0, 1, 2, 3, 4])
+    expect(endpoint.deliveries).toHaveLength(3)
+    for (const { body, headers } of endpoint.deliveries) {
       expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('length')
       expect(headers).toMatchObject({
         'content-type': 'application/cloudevents-batch+json',
@@ -111,54 +120,55 @@ describe('the webhook API', () => {
   })
 
   it('delivers nothing while paused, and does not lose or repeat events after resuming', async () => {
-    const one = await receiver()
-    await put('paused', { url: one.url, roomId: 'paused', from: 'now' }).expect(201)
+    const endpoint = await receiver()
+    await put('paused', { url: endpoint.url, roomId: 'paused', from: 'now' }).expect(201)
     await rename('paused')
-    await arrived(one, 1)
+    await arrived(endpoint, 1)
     expect((await post('paused/pause').expect(200)).body).toMatchObject({ state: 'paused', why: null })
     await rename('another', 3)
     await rename('paused', 2)
     expect((await look('paused')).lag).toBe(2)
     await world().restart({ API_KEYS_FILE: join(world().folder, 'owners.json') })
     expect(await look('paused')).toMatchObject({ state: 'paused', lag: 2 })
-    expect(one.deliveries).toHaveLength(1)
+    expect(endpoint.deliveries).toHaveLength(1)
     expect((await post('paused/resume').expect(200)).body.state).toBe('active')
-    expect(await arrived(one, 3)).toEqual([0, 1, 2])
+    expect(await arrived(endpoint, 3)).toEqual([0, 1, 2])
   })
 
   it('continues from the new position after seeking backward, forward, or past the end', async () => {
-    const one = await receiver()
+    const endpoint = await receiver()
     await rename('sought', 3)
     const [first] = await eventsOf('sought')
-    await put('sought', { url: one.url, roomId: 'sought', from: 'now' }).expect(201)
+    await put('sought', { url: endpoint.url, roomId: 'sought', from: 'now' }).expect(201)
     await post('sought/seek', { to: first!.cursor }).expect(200)
-    expect(await arrived(one, 2)).toEqual([1, 2])
+    expect(await arrived(endpoint, 2)).toEqual([1, 2])
     await post('sought/pause').expect(200)
     await rename('sought')
     await post('sought/seek', { to: new Date(Date.now() + 3_600_000).toISOString() }).expect(200)
     await post('sought/resume').expect(200)
     await rename('sought')
-    expect(await arrived(one, 3)).toEqual([1, 2, 4])
+    expect(await arrived(endpoint, 3)).toEqual([1, 2, 4])
     expect((await post('sought/seek', { to: 'nowhere' }).expect(400)).body.errors).toHaveProperty('to')
   })
 
   it('delivers events for rooms named after Object.prototype keys, even after a failure', async () => {
     const rooms = ['constructor', '__proto__', 'toString']
-    const one = await receiver((_, count) => (count === 2 ? 500 : 204))
-    await put('odd', { url: one.url, from: 'now', types: ['RoomUpdated'] }).expect(201)
+    const endpoint = await receiver((_, count) => (count === 2 ? 500 : 204))
+    await put('odd', { url: endpoint.url, from: 'now', types: ['RoomUpdated'] }).expect(201)
     for (const roomId of rooms) {
       await rename(roomId, 2)
     }
-    const came = () => new Set(one.deliveries.map(({ body }) => `${JSON.parse(body).subject} ${JSON.parse(body).revision}`))
-    await eventually(came, ({ size }) => size === 2 * rooms.length)
+    const getDeliveredEvents = () =>
+      new Set(endpoint.deliveries.map(({ body }) => `${JSON.parse(body).subject} ${JSON.parse(body).revision}`))
+    await eventually(getDeliveredEvents, ({ size }) => size === 2 * rooms.length)
     await as('analytics', 'delete', '/odd').expect(204)
   })
 
   it('sends one test event and reports the result', async () => {
-    const one = await receiver((_, count) => (count === 1 ? 204 : 503))
-    const { secret } = (await put('tested', { url: one.url, roomId: 'tested', from: 'now' }).expect(201)).body
+    const endpoint = await receiver((_, count) => (count === 1 ? 204 : 503))
+    const { secret } = (await put('tested', { url: endpoint.url, roomId: 'tested', from: 'now' }).expect(201)).body
     expect((await post('tested/test').expect(200)).body).toMatchObject({ ok: true, answer: '204', events: 1 })
-    const [{ body, headers }] = one.deliveries as [Delivery]
+    const [{ body, headers }] = endpoint.deliveries as [Delivery]
     expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toMatchObject({
       type: 'room-ledger.Test',
       specversion: '1.0',
@@ -167,14 +177,14 @@ describe('the webhook API', () => {
   })
 
   it('keeps old secrets valid when a new secret is added', async () => {
-    const one = await receiver()
-    const secrets = [(await put('secret', { url: one.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
+    const endpoint = await receiver()
+    const secrets = [(await put('secret', { url: endpoint.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
     for (let n = 0; n < 2; n += 1) {
       secrets.push((await post('secret/secret').expect(200)).body.secret)
     }
     await rename('secret')
-    await arrived(one, 1)
-    const [{ body, headers }] = one.deliveries as [Delivery]
+    await arrived(endpoint, 1)
+    const [{ body, headers }] = endpoint.deliveries as [Delivery]
     for (const secret of secrets) {
       expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('id')
     }
@@ -184,8 +194,8 @@ describe('the webhook API', () => {
   })
 
   it('pauses after a single 410 response and shows the failed attempt', async () => {
-    const one = await receiver((_, count) => (count === 1 ? 410 : 204))
-    await put('gone', { url: one.url, roomId: 'gone', from: 'now' }).expect(201)
+    const endpoint = await receiver((_, count) => (count === 1 ? 410 : 204))
+    await put('gone', { url: endpoint.url, roomId: 'gone', from: 'now' }).expect(201)
     await rename('gone')
     const paused = await eventually(
       () => look('gone'),
@@ -194,44 +204,44 @@ describe('the webhook API', () => {
     expect(paused.why).toMatch('410')
     await eventually(async () => (await as('analytics', 'get', '/gone/attempts').expect(200)).body.items.length === 1)
     expect((await as('analytics', 'get', '/gone/attempts').expect(200)).body.items).toMatchObject([{ ok: false, answer: '410', events: 1 }])
-    expect(one.deliveries).toHaveLength(1)
+    expect(endpoint.deliveries).toHaveLength(1)
     await post('gone/resume').expect(200)
-    expect(await arrived(one, 2)).toEqual([0, 0])
+    expect(await arrived(endpoint, 2)).toEqual([0, 0])
   })
 
   it('reports a failing target in the status, readiness, and metrics endpoints, but the readiness check still passes', async () => {
-    const one = await receiver(() => 500)
-    await put('fails', { url: one.url, roomId: 'fails', from: 'now' }).expect(201)
+    const endpoint = await receiver(() => 500)
+    await put('fails', { url: endpoint.url, roomId: 'fails', from: 'now' }).expect(201)
     await rename('fails')
-    const status = () => world().anonymous.get('/v1/status').set('Authorization', 'Bearer operator').expect(200)
+    const getStatus = () => world().anonymous.get('/v1/status').set('Authorization', 'Bearer operator').expect(200)
     const { failing, failed } = await eventually(
-      async () => (await status()).body.deliveries,
+      async () => (await getStatus()).body.deliveries,
       (deliveries) => deliveries.failing > 0,
     )
     expect([failing, failed]).toEqual([1, 0])
     // On a busy machine, a check or a gauge may time out and report nothing.
-    const ready = async () => (await world().anonymous.get('/health/ready').expect(200)).body.details.deliveries
-    expect(await eventually(ready, (deliveries) => deliveries.failing > 0)).toMatchObject({ failing: 1, status: 'up' })
-    const metrics = async () => (await world().anonymous.get('/metrics').expect(200)).text
-    await expect.poll(metrics).toMatch(/^room_ledger_webhook_attempts_total\{webhook="fails",result="failed"\} \d/m)
-    await expect.poll(metrics).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
-    await expect.poll(metrics).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)
-    await expect.poll(metrics).toMatch(/^room_ledger_webhooks\{state="failing"\} 1$/m)
+    const getDeliveryReadiness = async () => (await world().anonymous.get('/health/ready').expect(200)).body.details.deliveries
+    expect(await eventually(getDeliveryReadiness, (deliveries) => deliveries.failing > 0)).toMatchObject({ failing: 1, status: 'up' })
+    const getMetrics = async () => (await world().anonymous.get('/metrics').expect(200)).text
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_attempts_total\{webhook="fails",result="failed"\} \d/m)
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhooks\{state="failing"\} 1$/m)
     await as('analytics', 'delete', '/fails').expect(204)
   })
 
   it('does not carry state over from a deleted webhook to a new one with the same name', async () => {
-    const one = await receiver()
+    const endpoint = await receiver()
     await rename('again', 2)
-    const settings = { url: one.url, roomId: 'again', from: 'start' }
+    const settings = { url: endpoint.url, roomId: 'again', from: 'start' }
     await put('again', settings).expect(201)
-    await arrived(one, 2)
+    await arrived(endpoint, 2)
     await as('analytics', 'delete', '/again').expect(204)
     await as('analytics', 'delete', '/again').expect(404)
     await post('again/pause').expect(404)
     await put('again', { ...settings, from: 'now' }).expect(201)
     expect((await as('analytics', 'get', '/again/attempts').expect(200)).body.items).toEqual([])
     await rename('again')
-    expect(await arrived(one, 3)).toEqual([0, 1, 2])
+    expect(await arrived(endpoint, 3)).toEqual([0, 1, 2])
   })
 })

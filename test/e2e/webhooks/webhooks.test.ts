@@ -10,11 +10,12 @@ describe('the webhook service', () => {
   beforeAll(async () => void (world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
   afterAll(() => world.close())
 
-  const made = async (name: string, settings: object) => (await world.api('put', `/v1/webhooks/${name}`).send(settings).expect(201)).body
+  const createWebhook = async (name: string, settings: object) =>
+    (await world.api('put', `/v1/webhooks/${name}`).send(settings).expect(201)).body
 
   it("delivers a room's events in order with valid signatures", async () => {
     const receiver = await startReceiver()
-    const { secret } = await made('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
+    const { secret } = await createWebhook('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
     await stepsIn(world).create('signed-1').set('Prefer', 'wait=10').expect(200)
     const deliveries = await eventually(
       async () => receiver.deliveries,
@@ -33,20 +34,20 @@ describe('the webhook service', () => {
 
   it('delivers single events, batches, and test events as docs/asyncapi.yaml describes', async () => {
     const receiver = await startReceiver()
-    await made('described', { url: receiver.url, from: 'now', roomId: 'described-1' })
-    await made('described-batch', { url: receiver.url, from: 'now', roomId: 'described-1', batch: 10 })
+    await createWebhook('described', { url: receiver.url, from: 'now', roomId: 'described-1' })
+    await createWebhook('described-batch', { url: receiver.url, from: 'now', roomId: 'described-1', batch: 10 })
     await world.api('post', '/v1/webhooks/described/test').expect(200)
     await stepsIn(world).create('described-1').set('Prefer', 'wait=10').expect(200)
-    const events = () => receiver.deliveries.flatMap(({ body }) => JSON.parse(body) as object)
-    await eventually(events, ({ length }) => length === 1 + 2 * 3)
+    const getDeliveredEvents = () => receiver.deliveries.flatMap(({ body }) => JSON.parse(body) as object)
+    await eventually(getDeliveredEvents, ({ length }) => length === 1 + 2 * 3)
 
-    const validatorOf = await readFeedSchemas()
-    const errorsIn = (schema: string, value: unknown) => (validatorOf(schema)(value) ? [] : validatorOf(schema).errors)
-    expect(receiver.deliveries.flatMap(({ headers }) => errorsIn('DeliveryHeaders', headers))).toEqual([])
-    expect(events().flatMap((event) => errorsIn('DeliveredEvent', event))).toEqual([])
-    const types = receiver.deliveries.map(({ headers, body }) => [Array.isArray(JSON.parse(body)), headers['content-type']])
-    expect(types).toContainEqual([false, 'application/cloudevents+json'])
-    expect(types).toContainEqual([true, 'application/cloudevents-batch+json'])
+    const getValidator = await readFeedSchemas()
+    const getSchemaErrors = (schema: string, value: unknown) => (getValidator(schema)(value) ? [] : getValidator(schema).errors)
+    expect(receiver.deliveries.flatMap(({ headers }) => getSchemaErrors('DeliveryHeaders', headers))).toEqual([])
+    expect(getDeliveredEvents().flatMap((event) => getSchemaErrors('DeliveredEvent', event))).toEqual([])
+    const contentTypes = receiver.deliveries.map(({ headers, body }) => [Array.isArray(JSON.parse(body)), headers['content-type']])
+    expect(contentTypes).toContainEqual([false, 'application/cloudevents+json'])
+    expect(contentTypes).toContainEqual([true, 'application/cloudevents-batch+json'])
     await receiver.close()
   })
 
