@@ -41,15 +41,15 @@ it('does not log the account name when an erasure fails', async () => {
   const failInStore = (): never => {
     throw new RangeError('Cannot read room-live_wilma', { cause: new Error('No stream room-live_wilma') })
   }
-  const stopping = new AbortController()
-  onTestFinished(() => stopping.abort())
+  const shutdown = new AbortController()
+  onTestFinished(() => shutdown.abort())
   const erasures = createAccountErasureService({
     store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
     stamp: { sdkAppId: 1, now },
     derivedFiles: [],
     loadCursorEncoder: async () => () => '',
     onRewritten: () => undefined,
-    shutdownSignal: stopping.signal,
+    shutdownSignal: shutdown.signal,
     logger,
   })
 
@@ -57,7 +57,7 @@ it('does not log the account name when an erasure fails', async () => {
     .erase({ account: 'wilma', reason: 'Requested', by: { kind: 'apiKey', id: 'admin' } })
     .catch((err: unknown) => logger.error({ err }, 'The request failed'))
 
-  const logged = { err: { type: 'RangeError', stack: expect.stringContaining('failInStore') } }
-  expect(entries).toMatchObject([logged, logged])
+  const expectedEntry = { err: { type: 'RangeError', stack: expect.stringContaining('failInStore') } }
+  expect(entries).toMatchObject([expectedEntry, expectedEntry])
   expect(JSON.stringify(entries)).not.toContain('wilma')
 })

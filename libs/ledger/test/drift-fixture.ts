@@ -23,8 +23,8 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
   const now = createClock().timestamp
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   for (const roomId of roomIds) {
-    const seen = { roomId, exists: true, owner: 'anna', observedAt: now(), eventId: (name: string) => `${roomId} ${name}` }
-    await ledger.record(roomId, (state) => decideObservation(state, seen))
+    const observation = { roomId, exists: true, owner: 'anna', observedAt: now(), eventId: (name: string) => `${roomId} ${name}` }
+    await ledger.record(roomId, (state) => decideObservation(state, observation))
   }
   const vendor = { respond: ownedBy('anna') as (roomId: string) => RoomInfoResult | Promise<RoomInfoResult> }
   const checked: string[] = []
@@ -58,4 +58,4 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
   return { drift, ledger, vendor, checked, errors, found, hold, held }
 }
 export const countChecksPerRoom = (checked: readonly string[]) =>
-  Object.values(Object.groupBy(checked, (roomId) => roomId)).map((looks) => looks!.length)
+  Object.values(Object.groupBy(checked, (roomId) => roomId)).map((checks) => checks!.length)

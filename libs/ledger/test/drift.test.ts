@@ -58,17 +58,21 @@ describe('the drift scan', () => {
     const { drift, vendor, ledger, found } = await setUpDriftScan(['given', 'gone', 'same'])
     vendor.respond = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
     drift.start()
-    const gone = await eventually(
+    const destroyedRoom = await eventually(
       () => ledger.load('gone'),
       ({ life }) => life?.status === 'destroyed',
     )
-    const observed = { source: 'reconciliation', timeSource: 'observed', occurredAfter: gone.facts[0]!.metadata.occurredAt }
-    expect(gone.facts.at(-1)).toMatchObject({ type: 'RoomDestroyed', data: { cause: null }, metadata: observed })
-    const moved = await eventually(
+    const expectedMetadata = {
+      source: 'reconciliation',
+      timeSource: 'observed',
+      occurredAfter: destroyedRoom.facts[0]!.metadata.occurredAt,
+    }
+    expect(destroyedRoom.facts.at(-1)).toMatchObject({ type: 'RoomDestroyed', data: { cause: null }, metadata: expectedMetadata })
+    const transferredRoom = await eventually(
       () => ledger.load('given'),
-      ({ facts: sorted }) => sorted.length === 3,
+      ({ facts }) => facts.length === 3,
     )
-    expect(moved.facts).toMatchObject([
+    expect(transferredRoom.facts).toMatchObject([
       { type: 'RoomObserved' },
       { type: 'OwnerChanged', data: { from: 'anna', to: 'ben' }, metadata: { source: 'reconciliation', timeSource: 'observed' } },
       { type: 'RoomObserved' },
@@ -93,7 +97,7 @@ describe('the drift scan', () => {
     })
     const updatedRoom = await eventually(
       () => ledger.load('one'),
-      ({ facts: sorted }) => sorted.length > 1,
+      ({ facts }) => facts.length > 1,
     )
     expect(updatedRoom.facts.at(-1)).toMatchObject({ type: 'RoomObserved', data: { info: { notice: 'On air', activityStatus: 0 } } })
     // The field is now known, so clearing it counts as a change.
@@ -103,25 +107,27 @@ describe('the drift scan', () => {
 
   it('stores a change only once when two instances detect it', async () => {
     const store = createMemoryStore()
-    const one = await setUpDriftScan(createRoomIds(6), {}, store)
-    const other = await setUpDriftScan(
+    const firstInstance = await setUpDriftScan(createRoomIds(6), {}, store)
+    const secondInstance = await setUpDriftScan(
       [],
       { activeRooms: ({ after }) => createRoomIds(6).filter((id) => after === undefined || id > after) },
       store,
     )
-    for (const { vendor, drift } of [one, other]) {
+    for (const { vendor, drift } of [firstInstance, secondInstance]) {
       vendor.respond = async (roomId) => {
         await new Promise((resolve) => setTimeout(resolve, 5))
         return roomId === 'room-003' ? rejectedWith(100004)() : ownedBy('ben')(roomId)
       }
       drift.start()
     }
-    await eventually(() => countChecksPerRoom(one.checked).length === 6 && countChecksPerRoom(other.checked).length === 6)
-    await eventually(async () => (await one.ledger.load('room-003')).life?.status === 'destroyed')
-    await Promise.all([one.drift.stop(), other.drift.stop()])
+    await eventually(
+      () => countChecksPerRoom(firstInstance.checked).length === 6 && countChecksPerRoom(secondInstance.checked).length === 6,
+    )
+    await eventually(async () => (await firstInstance.ledger.load('room-003')).life?.status === 'destroyed')
+    await Promise.all([firstInstance.drift.stop(), secondInstance.drift.stop()])
     for (const roomId of createRoomIds(6)) {
-      const { facts: sorted } = await one.ledger.load(roomId)
-      expect(sorted.filter(({ type }) => type === 'OwnerChanged' || type === 'RoomDestroyed')).toHaveLength(1)
+      const { facts } = await firstInstance.ledger.load(roomId)
+      expect(facts.filter(({ type }) => type === 'OwnerChanged' || type === 'RoomDestroyed')).toHaveLength(1)
     }
   })
 
@@ -156,10 +162,10 @@ describe('the drift scan', () => {
     })
     vendor.respond = unreachable
     drift.start()
-    const began = performance.now()
+    const startedAt = performance.now()
     await eventually(() => checked.length >= 5)
     // Without backoff, the fifth check would come within a few milliseconds. The delays are 50 ms and then 100 ms each.
-    expect(performance.now() - began).toBeGreaterThan(300)
+    expect(performance.now() - startedAt).toBeGreaterThan(300)
     vendor.respond = ownedBy('ben')
     await eventually(async () =>
       (await Promise.all(createRoomIds(4).map((roomId) => ledger.load(roomId)))).every(({ life }) => life?.owner === 'ben'),
@@ -189,10 +195,10 @@ describe('the drift scan', () => {
   })
 
   it('reports an error from the room index and resumes once the index recovers', async () => {
-    let broken = true
+    let isBroken = true
     const { drift, checked, errors } = await setUpDriftScan(['one'], {
       activeRooms: () => {
-        if (broken) {
+        if (isBroken) {
           throw new Error('the index is damaged')
         }
         return ['one']
@@ -200,20 +206,20 @@ describe('the drift scan', () => {
     })
     drift.start()
     await eventually(() => errors.length > 0)
-    broken = false
+    isBroken = false
     await eventually(() => checked.length > 0)
   })
 
   it('does not call the vendor if the scan rate is 0 or the scan has been stopped', async () => {
-    const off = await setUpDriftScan(createRoomIds(3), { rate: 0 })
-    off.drift.start()
+    const disabledScan = await setUpDriftScan(createRoomIds(3), { rate: 0 })
+    disabledScan.drift.start()
     const { drift, checked } = await setUpDriftScan(createRoomIds(3))
     drift.start()
     await eventually(() => checked.length > 2)
     await drift.stop()
     const before = checked.length
     await new Promise((resolve) => setTimeout(resolve, 50))
-    expect([checked.length, off.checked]).toEqual([before, []])
+    expect([checked.length, disabledScan.checked]).toEqual([before, []])
   })
 
   const countDestroyed = async (ledger: RoomLedger, roomIds: readonly string[]): Promise<number> => {
@@ -249,26 +255,26 @@ describe('the drift scan', () => {
 
   it('does not pause for consecutive missing rooms that are under 10% of all rooms, and marks them as destroyed', async () => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(150), { rate: 1000 })
-    const gone = createRoomIds(150).slice(20, 33)
+    const missingIds = createRoomIds(150).slice(20, 33)
     let checks = 0
-    vendor.respond = (roomId) => ((checks += 1) > 150 && gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
+    vendor.respond = (roomId) => ((checks += 1) > 150 && missingIds.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
     drift.start()
-    await eventually(async () => (await countDestroyed(ledger, gone)) === gone.length)
+    await eventually(async () => (await countDestroyed(ledger, missingIds)) === missingIds.length)
     expect((await hold.read()).state).toBe('running')
   })
 
   it('requires a second approval for rooms that go missing while a mass deletion is awaiting approval', async () => {
-    const [gone, others] = [createRoomIds(300).slice(0, 252), createRoomIds(300).slice(252)]
+    const [missingIds, otherIds] = [createRoomIds(300).slice(0, 252), createRoomIds(300).slice(252)]
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(300), { rate: 2000 })
-    vendor.respond = (roomId) => (gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
+    vendor.respond = (roomId) => (missingIds.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
     drift.start()
     const first = await eventually(hold.read, ({ state }) => state === 'held')
-    expect([first.hold!.missing, first.hold!.roomIds.toSorted()]).toEqual([252, gone])
+    expect([first.hold!.missing, first.hold!.roomIds.toSorted()]).toEqual([252, missingIds])
     vendor.respond = rejectedWith(100004)
     await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)
     const second = await eventually(hold.read, ({ state }) => state === 'held')
-    expect(second.hold!.roomIds.toSorted()).toEqual(others)
-    expect([await countDestroyed(ledger, gone), await countDestroyed(ledger, others)]).toEqual([252, 0])
+    expect(second.hold!.roomIds.toSorted()).toEqual(otherIds)
+    expect([await countDestroyed(ledger, missingIds), await countDestroyed(ledger, otherIds)]).toEqual([252, 0])
     expect(await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)).toBe(false)
   })
 
@@ -286,25 +292,25 @@ describe('the drift scan', () => {
 
   it('rechecks the rooms after a mass deletion is approved, and marks a room as destroyed only if it is still missing', async () => {
     const store = createMemoryStore()
-    const one = await setUpDriftScan(createRoomIds(40), {}, store)
-    one.vendor.respond = rejectedWith(100004)
-    one.drift.start()
-    await eventually(() => one.held.length > 0)
-    await one.drift.stop()
-    expect(await one.hold.decide('accept', { kind: 'apiKey', id: 'admin' })).toBe(true)
+    const firstInstance = await setUpDriftScan(createRoomIds(40), {}, store)
+    firstInstance.vendor.respond = rejectedWith(100004)
+    firstInstance.drift.start()
+    await eventually(() => firstInstance.held.length > 0)
+    await firstInstance.drift.stop()
+    expect(await firstInstance.hold.decide('accept', { kind: 'apiKey', id: 'admin' })).toBe(true)
 
     // Simulate another instance, or a restart.
-    const other = await setUpDriftScan(
+    const secondInstance = await setUpDriftScan(
       [],
       { activeRooms: ({ after }) => createRoomIds(40).filter((id) => after === undefined || id > after) },
       store,
     )
     const existingIds = createRoomIds(40).slice(0, 3)
-    other.vendor.respond = (roomId) => (existingIds.includes(roomId) ? ownedBy('anna')(roomId) : rejectedWith(100004)())
-    other.drift.start()
-    await eventually(async () => (await countDestroyed(other.ledger, createRoomIds(40))) === 37)
-    await eventually(async () => (await other.hold.read()).state === 'running')
-    expect(await countDestroyed(other.ledger, existingIds)).toBe(0)
+    secondInstance.vendor.respond = (roomId) => (existingIds.includes(roomId) ? ownedBy('anna')(roomId) : rejectedWith(100004)())
+    secondInstance.drift.start()
+    await eventually(async () => (await countDestroyed(secondInstance.ledger, createRoomIds(40))) === 37)
+    await eventually(async () => (await secondInstance.hold.read()).state === 'running')
+    expect(await countDestroyed(secondInstance.ledger, existingIds)).toBe(0)
   })
 
   it('pauses again after an administrator discards a mass deletion, unless the missing rooms have reappeared', async () => {

@@ -78,9 +78,9 @@ describe('erasing an account from event data', () => {
   })
 
   it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces the account name %s only where it matches exactly', async (account) => {
-    const changed = await eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
-    expect(changed?.data).toEqual({ to: 'erased:7', roomId: 'live erased:7!', kind: 'callback' })
-    expect(changed?.metadata['source']).toBe('callback')
+    const erasedEvent = await eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
+    expect(erasedEvent?.data).toEqual({ to: 'erased:7', roomId: 'live erased:7!', kind: 'callback' })
+    expect(erasedEvent?.metadata['source']).toBe('callback')
     expect(await eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
@@ -95,9 +95,9 @@ describe('erasing an account from event data', () => {
       body,
       request: { query: 'x', headers: {} },
     }
-    const changed = (await eraseEvent(fact(0, { to: 'ben' }, { callback })))!
+    const erasedEvent = (await eraseEvent(fact(0, { to: 'ben' }, { callback })))!
     const hash = expect.stringMatching(/^[\da-f]{64}$/)
-    expect(changed.metadata['callback']).toEqual({
+    expect(erasedEvent.metadata['callback']).toEqual({
       command: 'Live.X',
       receivedFrom: 'erased',
       bodySha256: hash,
@@ -192,10 +192,10 @@ describe('erasing an account that is mentioned in text', () => {
 
   it('removes the callback body and the salt, but keeps unrelated text', async () => {
     const callback = { command: 'Live.X', clientIp: '10.0.0.1', receivedFrom: '10.0.0.2', body: '{}' }
-    const changed = (await eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback })))!
-    expect(changed.data['info']).toEqual({ roomName: 'With erased:7', notice: 'Hi' })
-    expect(changed.metadata['callback']).toMatchObject({ ...callback, body: '' })
-    expect(changed.metadata).not.toHaveProperty('salt')
+    const erasedEvent = (await eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback })))!
+    expect(erasedEvent.data['info']).toEqual({ roomName: 'With erased:7', notice: 'Hi' })
+    expect(erasedEvent.metadata['callback']).toMatchObject({ ...callback, body: '' })
+    expect(erasedEvent.metadata).not.toHaveProperty('salt')
   })
 })
 
@@ -267,16 +267,16 @@ describe('erasing an account from an access log entry', () => {
 describe('an erased event', () => {
   it('gets a new ID and loses its salt, but its Merkle leaf stays the same even after a second erasure', async () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
-    const once = (await eraseEvent(event))!
-    const twice = (await eraseEvent(once, 'ben'))!
-    expect(toMerkleLeaf(once).leaf).toBe(toMerkleLeaf(event).leaf)
-    expect(toMerkleLeaf(twice).leaf).toBe(toMerkleLeaf(event).leaf)
-    expect(once.metadata).not.toHaveProperty('salt')
-    expect(once.id).not.toBe(event.id)
-    const nonces = [once, twice].map(({ metadata }) => (metadata['erasure'] as JsonObject)['nonce'])
+    const erasedOnce = (await eraseEvent(event))!
+    const erasedTwice = (await eraseEvent(erasedOnce, 'ben'))!
+    expect(toMerkleLeaf(erasedOnce).leaf).toBe(toMerkleLeaf(event).leaf)
+    expect(toMerkleLeaf(erasedTwice).leaf).toBe(toMerkleLeaf(event).leaf)
+    expect(erasedOnce.metadata).not.toHaveProperty('salt')
+    expect(erasedOnce.id).not.toBe(event.id)
+    const nonces = [erasedOnce, erasedTwice].map(({ metadata }) => (metadata['erasure'] as JsonObject)['nonce'])
     expect(nonces[0]).not.toBe(nonces[1])
-    expect([once, twice].map(getSaltPrefix)).toEqual([event, event].map(getSaltPrefix))
-    expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
+    expect([erasedOnce, erasedTwice].map(getSaltPrefix)).toEqual([event, event].map(getSaltPrefix))
+    expect([erasedOnce.revision, erasedOnce.position, erasedOnce.type]).toEqual([event.revision, event.position, event.type])
   })
 
   it('keeps its ID if it records an API request, so that retries of the request are still deduplicated', async () => {
@@ -316,10 +316,10 @@ describe('an erased event', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), async (facts) => {
         const events = facts.map(([isNamed, id], n) => ({ ...fact(n, { to: isNamed ? 'ann' : 'ben' }), id }))
-        const changed = new Map((await eraseIn(events)).map(({ before, after: now }) => [before, now.id]))
-        const order = (idOf: (event: RecordedEvent) => string) =>
-          events.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1)).map(({ revision }) => revision)
-        expect(order((event) => changed.get(event) ?? event.id)).toEqual(order(({ id }) => id))
+        const newIds = new Map((await eraseIn(events)).map(({ before, after: erased }) => [before, erased.id]))
+        const sortRevisions = (getId: (event: RecordedEvent) => string) =>
+          events.toSorted((a, b) => (getId(a) < getId(b) ? -1 : 1)).map(({ revision }) => revision)
+        expect(sortRevisions((event) => newIds.get(event) ?? event.id)).toEqual(sortRevisions(({ id }) => id))
       }),
     )
   })
@@ -342,7 +342,7 @@ describe('erasing an account from the `by` filter in the access log', () => {
 })
 
 describe('erasing an account from a long stream', () => {
-  it('lets other work run before it finishes', async () => {
+  it('yields to the event loop before it finishes', async () => {
     const events = Array.from({ length: 2_000 }, (_, revision) => fact(revision, { to: 'ben' }))
     let hasOtherWorkRun = false
     setImmediate(() => {

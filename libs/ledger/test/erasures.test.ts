@@ -25,7 +25,7 @@ const openStore = async (): Promise<EventStore> => {
 }
 
 /** Records three rooms: two created by ann, one of which ben now owns, and one created by ben. */
-const fill = async (store: EventStore): Promise<void> => {
+const seedRooms = async (store: EventStore): Promise<void> => {
   const ledger = createRoomLedger(store, stamp)
   const at = (minute: number) => `2026-03-26T17:${String(minute).padStart(2, '0')}:00.000Z`
   for (const [n, [roomId, type, data]] of (
@@ -43,22 +43,22 @@ const fill = async (store: EventStore): Promise<void> => {
   }
 }
 
-const erasuresOf = (store: EventStore, derived: Parameters<typeof createAccountErasureService>[0]['derivedFiles'] = []) =>
+const createErasureService = (store: EventStore, derivedFiles: Parameters<typeof createAccountErasureService>[0]['derivedFiles'] = []) =>
   createAccountErasureService({
     store,
     stamp,
-    derivedFiles: derived,
+    derivedFiles,
     loadCursorEncoder: async () => (event) => `${event.revision}`,
     onRewritten: () => undefined,
     logger: silentLogger,
   })
 
 /** Wraps a store so that it fails after the given number of writes, as if the process had crashed. */
-const crashAfter = (store: EventStore, change: number): EventStore => {
-  let changes = 0
+const crashAfter = (store: EventStore, allowedWrites: number): EventStore => {
+  let writeCount = 0
   const crashIfDue = () => {
-    changes += 1
-    if (changes > change) {
+    writeCount += 1
+    if (writeCount > allowedWrites) {
       throw new Error('ended')
     }
   }
@@ -69,50 +69,50 @@ const crashAfter = (store: EventStore, change: number): EventStore => {
   }
 }
 
-const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...toMerkleLeaf(event) }))
+const readLeaves = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...toMerkleLeaf(event) }))
 
 it('updates the read models without a rebuild if the erasure is not interrupted', async () => {
   const store = await openStore()
-  await fill(store)
-  const derived = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
-  const erasures = erasuresOf(store, [derived])
+  await seedRooms(store)
+  const derivedFile = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
+  const erasures = createErasureService(store, [derivedFile])
   await erasures.erase({ account: 'ann', reason: 'asked for', by })
   await erasures.waitForCompaction()
-  expect(derived.rewrite).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ streams: expect.arrayContaining(['room-shared']) }))
-  expect(derived.rebuild).not.toHaveBeenCalled()
+  expect(derivedFile.rewrite).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ streams: expect.arrayContaining(['room-shared']) }))
+  expect(derivedFile.rebuild).not.toHaveBeenCalled()
 })
 
 it('completes an interrupted erasure, regardless of which write was interrupted', async () => {
-  for (let change = 0, isComplete = false; !isComplete; change += 1) {
+  for (let allowedWrites = 0, isComplete = false; !isComplete; allowedWrites += 1) {
     const store = await openStore()
-    await fill(store)
-    const leaves = (await contentsOf(store)).map(({ leaf }) => leaf)
-    const first = erasuresOf(crashAfter(store, change))
-    isComplete = await first.erase({ account: 'ann', reason: 'Asked for', by }).then(
+    await seedRooms(store)
+    const leaves = (await readLeaves(store)).map(({ leaf }) => leaf)
+    const interruptedService = createErasureService(crashAfter(store, allowedWrites))
+    isComplete = await interruptedService.erase({ account: 'ann', reason: 'Asked for', by }).then(
       () => true,
       (error: Error) => {
         expect(error.message).toBe('ended')
         return false
       },
     )
-    await first.waitForCompaction().catch(() => undefined)
-    const resumed = erasuresOf(store)
-    await resumed.resume()
-    await resumed.waitForCompaction()
-    if (change === 0) {
+    await interruptedService.waitForCompaction().catch(() => undefined)
+    const resumedService = createErasureService(store)
+    await resumedService.resume()
+    await resumedService.waitForCompaction()
+    if (allowedWrites === 0) {
       continue
     }
 
-    const after = await contentsOf(store)
+    const after = await readLeaves(store)
     expect(JSON.stringify(after.map(({ content }) => content))).not.toMatch(/\bann\b|_ann/)
     expect(after.slice(0, leaves.length).map(({ leaf }) => leaf)).toEqual(leaves)
-    const recorded = after.flatMap(({ event }) => (event.metadata['remains'] as string[] | undefined) ?? [])
-    const erased = after.filter(({ erasure }) => erasure !== undefined)
-    const hashes = erased.map(({ content }) => createHash('sha256').update(content).digest('base64'))
+    const recordedHashes = after.flatMap(({ event }) => (event.metadata['remains'] as string[] | undefined) ?? [])
+    const erasedLeaves = after.filter(({ erasure }) => erasure !== undefined)
+    const hashes = erasedLeaves.map(({ content }) => createHash('sha256').update(content).digest('base64'))
     expect(hashes).toHaveLength(5)
-    expect(hashes.filter((hash) => !recorded.includes(hash))).toEqual([])
-    expect(await resumed.list()).toMatchObject([{ status: 'done', rooms: 3, events: 5 }])
-    const owners = erased.map(({ event }) => (event.data as JsonObject)['owner']).filter((owner) => owner !== undefined)
+    expect(hashes.filter((hash) => !recordedHashes.includes(hash))).toEqual([])
+    expect(await resumedService.list()).toMatchObject([{ status: 'done', rooms: 3, events: 5 }])
+    const owners = erasedLeaves.map(({ event }) => (event.data as JsonObject)['owner']).filter((owner) => owner !== undefined)
     expect(new Set(owners)).toEqual(new Set(['erased:1', 'ben']))
   }
 })

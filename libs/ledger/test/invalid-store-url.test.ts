@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError } from '#store'
 import { isInvalidStoreUrl } from '../src/open/invalid-store-url.js'
 
-describe('a store that cannot be opened at startup', () => {
+describe('isInvalidStoreUrl, for a store that cannot be opened at startup', () => {
   it.each([
     ['does not exist', { 'db.test': 'ENOTFOUND' }, true],
     ['cannot be looked up temporarily', { 'db.test': 'EAI_AGAIN' }, false],

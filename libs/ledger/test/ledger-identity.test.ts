@@ -5,13 +5,13 @@ import { initializeLedger, merkleTreeStreams, readLedgerIdentity } from '../src/
 
 const now = () => '2026-03-26T17:29:16.000Z'
 const sandbox = { sdkAppId: 1, isSandbox: true }
-const real = { sdkAppId: 1, isSandbox: false }
+const production = { sdkAppId: 1, isSandbox: false }
 
 it("stores a new ledger's identity only once, in a stream that the Merkle tree does not cover", async () => {
   const store = createMemoryStore()
   expect(await readLedgerIdentity(store)).toBeUndefined()
   expect(await initializeLedger(store, sandbox, now)).toEqual(sandbox)
-  expect(await initializeLedger(store, real, now)).toEqual(sandbox)
+  expect(await initializeLedger(store, production, now)).toEqual(sandbox)
   expect(await readLedgerIdentity(store)).toEqual(sandbox)
   const [event, ...others] = await Array.fromAsync(store.readAll())
   expect(others).toEqual([])
@@ -22,9 +22,9 @@ it("stores a new ledger's identity only once, in a stream that the Merkle tree d
 it('returns the same identity to instances that initialize a ledger concurrently', async () => {
   const store = createMemoryStore()
   const identities = await Promise.all([
-    initializeLedger(store, real, now),
+    initializeLedger(store, production, now),
     initializeLedger(store, sandbox, now),
-    initializeLedger(store, real, now),
+    initializeLedger(store, production, now),
   ])
   expect(new Set(identities.map(({ isSandbox }) => isSandbox)).size).toBe(1)
 })
@@ -33,6 +33,6 @@ it("infers a legacy ledger's application ID from its events, and stores the ID i
   const store = createMemoryStore()
   await store.append('room-a', [{ id: randomUUID(), type: 'RoomCreated', data: {}, metadata: { sdkAppId: 1 } }], 'noStream')
   expect(await initializeLedger(store, { sdkAppId: 2, isSandbox: false }, now)).toEqual({ sdkAppId: 1, isSandbox: undefined })
-  expect(await initializeLedger(store, real, now)).toEqual(real)
-  expect(await readLedgerIdentity(store)).toEqual(real)
+  expect(await initializeLedger(store, production, now)).toEqual(production)
+  expect(await readLedgerIdentity(store)).toEqual(production)
 })

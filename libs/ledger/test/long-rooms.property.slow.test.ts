@@ -6,19 +6,21 @@ import type { EventStore } from '#store'
 import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
 import { createTestReceiver } from './callbacks/receiver.js'
 
-const callbacks = 400
+const callbackCount = 400
 /** The events occur ten per second, hours before their callbacks are received. */
 const series: CallbackSeries = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
-const bodyOf = (n: number): string => {
+const buildBody = (n: number): string => {
   const callback = callbackAt(series, n)
   return JSON.stringify({ ...callback, EventTime: series.startedAt + n * 100 })
 }
 
 /** Generates a delivery order in which most callbacks are on time, some are late, and some are repeated. */
 const deliveries = fc
-  .array(fc.record({ n: fc.nat(callbacks - 1), delay: fc.oneof(fc.nat(5), fc.nat(callbacks)), isAgain: fc.boolean() }), { maxLength: 25 })
+  .array(fc.record({ n: fc.nat(callbackCount - 1), delay: fc.oneof(fc.nat(5), fc.nat(callbackCount)), isAgain: fc.boolean() }), {
+    maxLength: 25,
+  })
   .map((deviations) => {
-    const order = Array.from({ length: callbacks }, (_, n) => ({ n, at: n }))
+    const order = Array.from({ length: callbackCount }, (_, n) => ({ n, at: n }))
     for (const { n, delay, isAgain } of deviations) {
       if (isAgain) {
         order.push({ n, at: n + delay + 0.5 })
@@ -51,26 +53,26 @@ describe('a room with a long history', () => {
   it.each([
     ['can look up events by ID', withIdLookup],
     ['cannot look up events by ID', (store: EventStore) => store],
-  ])('stores each callback once and reaches the correct state in any delivery order when the store %s', async (_, open) => {
+  ])('stores each callback once and reaches the correct state in any delivery order when the store %s', async (_, wrapStore) => {
     let compactedRuns = 0
     await fc.assert(
-      fc.asyncProperty(deliveries, fc.nat(callbacks), async (order, restartAt) => {
-        const store = open(createMemoryStore())
+      fc.asyncProperty(deliveries, fc.nat(callbackCount), async (order, restartAt) => {
+        const store = wrapStore(createMemoryStore())
         let { receive, ledger } = createTestReceiver(store)
         for (const [index, n] of order.entries()) {
           if (index === restartAt) {
             ;({ receive, ledger } = createTestReceiver(store))
           }
-          await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+          await receive({ command: '', body: buildBody(n), receivedFrom: '127.0.0.1' })
         }
         const room = await ledger.loadCurrent('long-0')
         if (room.snapshot) {
           compactedRuns += 1
         }
         const events = (await Array.fromAsync(store.readStream('room-long-0'))).map(toRoomEvent)
-        expect(events.filter(isFact)).toHaveLength(callbacks)
+        expect(events.filter(isFact)).toHaveLength(callbackCount)
         expect(toRoomView('long-0', room)).toEqual(toRoomView('long-0', foldRoom(events)))
-        expect((await ledger.load('long-0')).facts).toHaveLength(callbacks)
+        expect((await ledger.load('long-0')).facts).toHaveLength(callbackCount)
       }),
       { numRuns: 10 },
     )
@@ -79,20 +81,20 @@ describe('a room with a long history', () => {
 
   it('appends events that arrive in order without rereading the stream or keeping old events in memory', async () => {
     const store = createMemoryStore()
-    let read = 0
+    let readCount = 0
     const { receive, ledger } = createTestReceiver({
       ...store,
       readStream: async function* (...args) {
         for await (const event of store.readStream(...args)) {
-          read += 1
+          readCount += 1
           yield event
         }
       },
     })
-    for (let n = 0; n < callbacks; n += 1) {
-      await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+    for (let n = 0; n < callbackCount; n += 1) {
+      await receive({ command: '', body: buildBody(n), receivedFrom: '127.0.0.1' })
     }
-    expect(read).toBe(0)
+    expect(readCount).toBe(0)
     expect((await ledger.loadCurrent('long-0')).facts.length).toBeLessThan(100)
   })
 })

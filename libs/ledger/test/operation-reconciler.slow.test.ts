@@ -9,24 +9,24 @@ import { createOperationReconciler } from '../src/reconciliation/operation-recon
 import { eventually } from '../../../test/support/eventually.js'
 
 type GetRoomInfo = LiveEngineClient['getRoomInfo']
-const timingOut: GetRoomInfo = async () => ({ outcome: 'unknown', cause: 'timeout' })
-const hanging: GetRoomInfo = () => new Promise(() => {})
+const timeOut: GetRoomInfo = async () => ({ outcome: 'unknown', cause: 'timeout' })
+const hang: GetRoomInfo = () => new Promise(() => {})
 const ownedBy =
   (owner: string): GetRoomInfo =>
   async ({ roomId }) => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
 
 /** Starts a reconciler for rooms that each have an open owner change, in the given order. The index returns short pages. */
-const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => GetRoomInfo) => {
+const setUp = async (roomIds: readonly string[], getVendorStub: (roomId: string) => GetRoomInfo) => {
   const now = createClock().timestamp
   const ledger = createRoomLedger(createMemoryStore(), { sdkAppId: 1, now })
-  const open = new Map<string, Operation>()
+  const openOperations = new Map<string, Operation>()
   for (const roomId of roomIds) {
     const command = { operationId: `op-${roomId}`, requestId: `id-${roomId}`, kind: 'change-owner', roomId } as const
     const { state } = await ledger.record(roomId, (current) => {
       const decision = decideRequest(current, { ...command, parameters: { newOwner: 'ben' }, requestedBy: { kind: 'apiKey', id: 'k' } })
       return decision.ok ? decision.events : []
     })
-    open.set(roomId, state.operations[0]!)
+    openOperations.set(roomId, state.operations[0]!)
   }
   const checked: string[] = []
   const roomsNeedingCheck = new Set<string>()
@@ -44,12 +44,12 @@ const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => 
     live: {
       getRoomInfo: (room: { roomId: string }) => {
         checked.push(room.roomId)
-        return vendorFor(room.roomId)(room)
+        return getVendorStub(room.roomId)(room)
       },
     } as LiveEngineClient,
     openOperations: ({ after }) => {
-      const all = [...open.values()]
-      return all.slice(all.findIndex(({ operationId }) => operationId === after?.operationId) + 1).slice(0, 500)
+      const operations = [...openOperations.values()]
+      return operations.slice(operations.findIndex(({ operationId }) => operationId === after?.operationId) + 1).slice(0, 500)
     },
     roomsToReconcile: ({ after }) => [...roomsNeedingCheck].filter((roomId) => after === undefined || roomId > after).slice(0, 2),
     onError: (error) => void errors.push(error),
@@ -61,11 +61,11 @@ const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => 
   return { reconciler, checked, roomsNeedingCheck, errors, ended }
 }
 
-const numbered = (count: number): string[] => Array.from({ length: count }, (_, n) => `old-${String(n).padStart(4, '0')}`)
+const createOldRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `old-${String(n).padStart(4, '0')}`)
 
 describe('the operation reconciler', () => {
   it('resolves a new operation even if more than a page of older operations are stuck', async () => {
-    const { ended, errors } = await setUp([...numbered(1100), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : timingOut))
+    const { ended, errors } = await setUp([...createOldRoomIds(1100), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : timeOut))
     await eventually(
       () => ended('young'),
       (done) => done,
@@ -75,7 +75,7 @@ describe('the operation reconciler', () => {
   })
 
   it('resolves an operation while vendor requests for other rooms hang', async () => {
-    const { ended } = await setUp([...numbered(20), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : hanging))
+    const { ended } = await setUp([...createOldRoomIds(20), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : hang))
     await eventually(
       () => ended('young'),
       (done) => done,

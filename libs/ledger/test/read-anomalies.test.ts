@@ -56,14 +56,14 @@ const setUp = async (rooms: Readonly<Record<string, number>>) => {
   }
   return { walk, anomalies, ledger }
 }
-const eventsOf = (pages: readonly { items: readonly Anomaly[] }[]) =>
+const getEventIds = (pages: readonly { items: readonly Anomaly[] }[]) =>
   pages.flatMap(({ items }) => items.flatMap(({ eventIds }) => eventIds))
-const named = (count: number, each: number) =>
-  Object.fromEntries(Array.from({ length: count }, (_, i) => [`r${String(i).padStart(5, '0')}`, each]))
+const createRooms = (count: number, callbacksPerRoom: number) =>
+  Object.fromEntries(Array.from({ length: count }, (_, i) => [`r${String(i).padStart(5, '0')}`, callbacksPerRoom]))
 
 describe('scanning rooms for anomalies with a custom lateness threshold', () => {
   it('limits the number of rooms scanned per page, and continues from the cursor even after an empty page', async () => {
-    const { walk } = await setUp(named(450, 1))
+    const { walk } = await setUp(createRooms(450, 1))
     const pages = await walk(500, ['owner-gap'])
     expect(pages.map(({ items, read }) => [items.length, read])).toEqual([
       [0, 200],
@@ -80,7 +80,7 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
   it.each([1, 3, 10, 500])('returns each anomaly once, in order, with a page size of %i', async (limit) => {
     const { walk } = await setUp({ a: 3, b: 1, c: 0, d: 7, e: 2 })
     const pages = await walk(limit)
-    expect(eventsOf(pages)).toEqual(['a-0', 'a-1', 'a-2', 'b-0', 'd-0', 'd-1', 'd-2', 'd-3', 'd-4', 'd-5', 'd-6', 'e-0', 'e-1'])
+    expect(getEventIds(pages)).toEqual(['a-0', 'a-1', 'a-2', 'b-0', 'd-0', 'd-1', 'd-2', 'd-3', 'd-4', 'd-5', 'd-6', 'e-0', 'e-1'])
     for (const { items } of pages) {
       expect(items.length).toBeLessThanOrEqual(limit)
     }
@@ -88,19 +88,20 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
 
   it('returns nothing if there are no rooms', async () => {
     const { walk } = await setUp({})
-    expect(eventsOf(await walk(50))).toEqual([])
+    expect(getEventIds(await walk(50))).toEqual([])
   })
 })
 
 describe('listing anomalies for a room without events', () => {
   /** The index has one anomaly for the room `asked-for`, but none of the requested kind. */
   const store = createMemoryStore()
-  const anomalies = createAnomalyListReader(store, createRoomLedger(store, stamp), {
+  const readAnomalies = createAnomalyListReader(store, createRoomLedger(store, stamp), {
     roomIds: () => [],
     listAnomalies: () => ({ items: [], nextCursor: null, total: {} }),
     scanRoomAnomalies: (roomId) => ({ items: roomId === 'asked-for' ? [{} as Anomaly] : [], nextCursor: null }),
   })
-  const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
+  const listLateCallbacks = (roomId: string) =>
+    readAnomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
   it('returns an empty list if the filter excludes all anomalies, and an unknown-room error if the room has no anomalies', async () => {
     expect(await listLateCallbacks('asked-for')).toMatchObject({ items: [] })

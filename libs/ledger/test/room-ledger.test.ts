@@ -13,7 +13,7 @@ const command: OperationCommand = {
   parameters: {},
   requestedBy: { kind: 'apiKey', id: 'dashboard' },
 }
-const request = (state: Parameters<typeof decideRequest>[0]) => {
+const decideDestroy = (state: Parameters<typeof decideRequest>[0]) => {
   const decision = decideRequest(state, command)
   return decision.ok ? decision.events : []
 }
@@ -28,8 +28,8 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
         await new Promise<void>((resolve) => {
           waiting.push(resolve)
           if (waiting.length === callers) {
-            for (const go of waiting) {
-              go()
+            for (const release of waiting) {
+              release()
             }
           }
         })
@@ -41,16 +41,16 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
 
 describe('a service instance that shares its store with other instances', () => {
   it('stores an event only once if another instance appends it concurrently, and only one of them reports the write', async () => {
-    const log = createMemoryStore()
-    const store = withBarrier(log, 2)
+    const memoryStore = createMemoryStore()
+    const store = withBarrier(memoryStore, 2)
     const now = () => new Date().toISOString()
     const instances = [createRoomLedger(store, { sdkAppId: 1, now }), createRoomLedger(store, { sdkAppId: 1, now })]
 
-    const recorded = await Promise.all(instances.map((instance) => instance.record('shared', request)))
+    const results = await Promise.all(instances.map((instance) => instance.record('shared', decideDestroy)))
 
-    expect(recorded.map(({ appended }) => appended.length).toSorted()).toEqual([0, 1])
-    expect((await Array.fromAsync(log.readStream('room-shared'))).map(({ id }) => id)).toEqual([command.requestId])
-    expect(recorded[0]!.state).toEqual(recorded[1]!.state)
+    expect(results.map(({ appended }) => appended.length).toSorted()).toEqual([0, 1])
+    expect((await Array.fromAsync(memoryStore.readStream('room-shared'))).map(({ id }) => id)).toEqual([command.requestId])
+    expect(results[0]!.state).toEqual(results[1]!.state)
   })
 
   it('runs the decision function again after a write conflict and returns the new result', async () => {
@@ -70,8 +70,8 @@ describe('a service instance that shares its store with other instances', () => 
 
 describe('recording events', () => {
   it('adds a life number to facts but not to API requests, and increases the number when the room is re-created', async () => {
-    const log = createMemoryStore()
-    const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
+    const memoryStore = createMemoryStore()
+    const ledger = createRoomLedger(memoryStore, { sdkAppId: 1, now: () => new Date().toISOString() })
     const observe = (exists: boolean) => ({
       roomId: 'lives',
       exists,
@@ -83,10 +83,10 @@ describe('recording events', () => {
     for (const exists of [true, false, true]) {
       await ledger.record('lives', (state) => decideObservation(state, observe(exists)))
     }
-    await ledger.record('lives', request)
+    await ledger.record('lives', decideDestroy)
 
-    const written = await Array.fromAsync(log.readStream('room-lives'))
-    expect(written.map(({ type, metadata }) => [type, metadata['life']])).toEqual([
+    const storedEvents = await Array.fromAsync(memoryStore.readStream('room-lives'))
+    expect(storedEvents.map(({ type, metadata }) => [type, metadata['life']])).toEqual([
       ['RoomObserved', 1],
       ['RoomDestroyed', 1],
       ['RoomObserved', 1],

@@ -12,7 +12,7 @@ import { createRoomLedger } from '../src/room-ledger.js'
 
 type Request = Omit<OperationRequest, 'callVendor'>
 
-const destroy: Request = {
+const destroyRequest: Request = {
   kind: 'destroy-room',
   roomId: 'fading',
   parameters: {},
@@ -22,25 +22,25 @@ const destroy: Request = {
 
 /** Sets up a runner with a store that can be made unavailable, and a vendor that accepts every command. */
 const setUp = () => {
-  const log = createMemoryStore()
+  const memoryStore = createMemoryStore()
   let isUnavailable = false
   let failurePoint: 'before the outcome' | 'after the outcome' | 'never' = 'never'
-  const fail = () => {
+  const throwIfUnavailable = () => {
     if (isUnavailable) {
       throw new StoreUnavailableError('away')
     }
   }
   const store: EventStore = {
-    ...log,
+    ...memoryStore,
     append: async (stream, events, expected) => {
-      fail()
-      const appended = await log.append(stream, events, expected)
+      throwIfUnavailable()
+      const appended = await memoryStore.append(stream, events, expected)
       isUnavailable = failurePoint === 'after the outcome' && events.some(({ type }) => type === 'RequestAccepted')
       return appended
     },
     readStream: async function* (...args) {
-      fail()
-      yield* log.readStream(...args)
+      throwIfUnavailable()
+      yield* memoryStore.readStream(...args)
     },
   }
   const now = () => new Date().toISOString()
@@ -70,7 +70,7 @@ const setUp = () => {
     unrecorded,
     store,
     refuse: (refused: 'busy' | 'away'): void => void (admission = { refused, retryAfterMs: 2500 }),
-    setUnavailable: (is: boolean): void => void (isUnavailable = is),
+    setUnavailable: (value: boolean): void => void (isUnavailable = value),
     loseStore: (when: typeof failurePoint): void => void (failurePoint = when),
   }
 }
@@ -79,17 +79,17 @@ describe('running a command while the store is unavailable', () => {
   it("returns the pending operation instead of an error if the vendor's response cannot be stored", async () => {
     const { run, calls, loseStore } = setUp()
     loseStore('before the outcome')
-    expect(await run(destroy)).toMatchObject({ kind: 'destroy-room', status: 'requested' })
+    expect(await run(destroyRequest)).toMatchObject({ kind: 'destroy-room', status: 'requested' })
     expect(calls).toEqual(['destroy-room'])
   })
 
   it("notifies the listener when the vendor's response cannot be stored", async () => {
     const { run, unrecorded, loseStore } = setUp()
-    await run(destroy)
+    await run(destroyRequest)
     expect(unrecorded).toEqual([])
 
     loseStore('before the outcome')
-    const { operationId } = (await run(destroy)) as Operation
+    const { operationId } = (await run(destroyRequest)) as Operation
 
     expect(unrecorded).toEqual([{ operationId, error: expect.any(StoreUnavailableError) }])
   })
@@ -97,7 +97,7 @@ describe('running a command while the store is unavailable', () => {
   it('returns the last known state if the store fails while waiting for completion', async () => {
     const { run, calls, loseStore } = setUp()
     loseStore('after the outcome')
-    expect(await run({ ...destroy, waitMs: 300 })).toMatchObject({ kind: 'destroy-room' })
+    expect(await run({ ...destroyRequest, waitMs: 300 })).toMatchObject({ kind: 'destroy-room' })
     expect(calls).toEqual(['destroy-room'])
   })
 
@@ -105,13 +105,13 @@ describe('running a command while the store is unavailable', () => {
     const { run, setUnavailable, loseStore } = setUp()
     loseStore('after the outcome')
     setTimeout(() => setUnavailable(false), 300)
-    expect(await run({ ...destroy, waitMs: 1500 })).toMatchObject({ status: 'accepted' })
+    expect(await run({ ...destroyRequest, waitMs: 1500 })).toMatchObject({ status: 'accepted' })
   })
 
   it('throws StoreUnavailableError without calling the vendor if the request cannot be recorded', async () => {
     const { run, calls, setUnavailable } = setUp()
     setUnavailable(true)
-    await expect(run(destroy)).rejects.toThrow(StoreUnavailableError)
+    await expect(run(destroyRequest)).rejects.toThrow(StoreUnavailableError)
     expect(calls).toEqual([])
   })
 })
@@ -122,8 +122,8 @@ describe('running a command while the vendor cannot be called', () => {
     async (cause) => {
       const { run, calls, refuse, store } = setUp()
       refuse(cause)
-      const refused = await run({ ...destroy, idempotencyKey: 'k' })
-      expect(refused).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
+      const result = await run({ ...destroyRequest, idempotencyKey: 'k' })
+      expect(result).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
       expect(await store.head()).toBe(-1n)
       expect(calls).toEqual([])
     },
@@ -131,22 +131,22 @@ describe('running a command while the vendor cannot be called', () => {
 
   it('returns the stored operation for a retried request, and rejects a different request with the same idempotency key', async () => {
     const { run, calls, refuse } = setUp()
-    const first = (await run({ ...destroy, idempotencyKey: 'k' })) as Operation
+    const first = (await run({ ...destroyRequest, idempotencyKey: 'k' })) as Operation
     refuse('away')
-    expect(await run({ ...destroy, idempotencyKey: 'k' })).toMatchObject({ operationId: first.operationId, status: 'accepted' })
-    const other = await run({ ...destroy, kind: 'change-owner', parameters: { newOwner: 'ben' }, idempotencyKey: 'k' })
+    expect(await run({ ...destroyRequest, idempotencyKey: 'k' })).toMatchObject({ operationId: first.operationId, status: 'accepted' })
+    const other = await run({ ...destroyRequest, kind: 'change-owner', parameters: { newOwner: 'ben' }, idempotencyKey: 'k' })
     expect(other).toEqual({ refused: 'idempotency-key-reused' })
     expect(calls).toEqual(['destroy-room'])
   })
 
   it("rejects a command when its room's queue is full, without affecting other rooms", async () => {
-    let open = (): void => undefined
+    let releaseFirst = (): void => undefined
     const enqueue = createCommandQueue(new KeyedMutex(), 2)
-    const first = enqueue('r', () => new Promise<void>((resolve) => void (open = resolve)))
+    const first = enqueue('r', () => new Promise<void>((resolve) => void (releaseFirst = resolve)))
     const second = enqueue('r', async () => 'second')
     expect(await enqueue('r', async () => 'third')).toMatchObject({ refused: 'by-vendor', failure: { cause: 'busy' } })
     expect(await enqueue('other', async () => 'other')).toBe('other')
-    open()
+    releaseFirst()
     await first
     expect(await second).toBe('second')
     expect(await enqueue('r', async () => 'fourth')).toBe('fourth')
@@ -154,19 +154,19 @@ describe('running a command while the vendor cannot be called', () => {
 })
 
 describe('an Idempotency-Key stored by release 9db1f1e', () => {
-  const reused = { refused: 'idempotency-key-reused' }
-  const requestFor = (onBehalfOf: string | undefined): Request => ({
-    ...destroy,
+  const keyReusedError = { refused: 'idempotency-key-reused' }
+  const buildRequest = (onBehalfOf: string | undefined): Request => ({
+    ...destroyRequest,
     idempotencyKey: 'k',
-    requestedBy: { ...destroy.requestedBy, ...(onBehalfOf !== undefined && { onBehalfOf }) },
+    requestedBy: { ...destroyRequest.requestedBy, ...(onBehalfOf !== undefined && { onBehalfOf }) },
   })
 
   /** Release 9db1f1e stored `On-Behalf-Of` without decoding it, and did not include it in the request hash. */
   const recordLegacyOperation = async (header: string) => {
     const { run, store, calls } = setUp()
-    const operationId = deriveOperationId(destroy.requestedBy, 'k')
+    const operationId = deriveOperationId(destroyRequest.requestedBy, 'k')
     const now = new Date().toISOString()
-    const { requestedBy } = requestFor(header)
+    const { requestedBy } = buildRequest(header)
     const sha256 = hash('sha256', JSON.stringify(['destroy-room', 'fading', [], null]))
     await store.append(
       getIdempotencyStreamName(operationId),
@@ -174,7 +174,7 @@ describe('an Idempotency-Key stored by release 9db1f1e', () => {
       'noStream',
     )
     await createRoomLedger(store, { sdkAppId: 1, now: () => now }).record('fading', (state) => {
-      const decision = decideRequest(state, { ...destroy, requestedBy, operationId, requestId: randomUUID() })
+      const decision = decideRequest(state, { ...destroyRequest, requestedBy, operationId, requestId: randomUUID() })
       return decision.ok ? decision.events : []
     })
     return { run, calls, operationId }
@@ -191,17 +191,17 @@ describe('an Idempotency-Key stored by release 9db1f1e', () => {
   ])('is recognized when the request is retried with the header On-Behalf-Of: %s', async (header, person) => {
     const { run, calls, operationId } = await recordLegacyOperation(header)
 
-    expect(await run(requestFor(person))).toMatchObject({ operationId })
-    expect(await run(requestFor('somebody else'))).toEqual(reused)
-    expect(await run(requestFor(undefined))).toEqual(reused)
-    expect(await run({ ...requestFor(person), reason: 'another body' })).toEqual(reused)
+    expect(await run(buildRequest(person))).toMatchObject({ operationId })
+    expect(await run(buildRequest('somebody else'))).toEqual(keyReusedError)
+    expect(await run(buildRequest(undefined))).toEqual(keyReusedError)
+    expect(await run({ ...buildRequest(person), reason: 'another body' })).toEqual(keyReusedError)
     expect(calls).toEqual([])
   })
 
   it('does not cause On-Behalf-Of to be percent-decoded twice for operations stored by newer releases', async () => {
     const { run } = setUp()
-    await run(requestFor('%41nn'))
+    await run(buildRequest('%41nn'))
 
-    expect(await run(requestFor('Ann'))).toEqual(reused)
+    expect(await run(buildRequest('Ann'))).toEqual(keyReusedError)
   })
 })

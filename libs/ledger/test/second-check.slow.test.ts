@@ -49,11 +49,11 @@ const runScenario = async (
   })
   const accepted = { type: 'RequestAccepted', data: { operationId: 'op', vendor: { errorCode: 0, requestId: 'v' } } } as const
   await ledger.record(roomId, (state) => decideOutcome(state, 'accepted', accepted))
-  const operation = async () => (await ledger.load(roomId)).operations[0]!
-  const open = [await operation()]
+  const loadOperation = async () => (await ledger.load(roomId)).operations[0]!
+  const openOperations = [await loadOperation()]
   const checks: number[] = []
   const errors: unknown[] = []
-  const began = performance.now()
+  const startedAt = performance.now()
   const reconcilers = Array.from({ length: instances }, () =>
     createOperationReconciler({
       ledger: createRoomLedger(store, { sdkAppId: 1, now }),
@@ -72,7 +72,7 @@ const runScenario = async (
           return respond(checks.length - 1, ledger)
         },
       } as unknown as LiveEngineClient,
-      openOperations: ({ after }) => (after ? [] : open),
+      openOperations: ({ after }) => (after ? [] : openOperations),
       roomsToReconcile: () => [],
       onError: (error) => void errors.push(error),
     }),
@@ -82,8 +82,8 @@ const runScenario = async (
   }
   const stop = () => Promise.all(reconcilers.map((reconciler) => reconciler.stop()))
   onTestFinished(() => void stop())
-  const ended = await eventually(operation, ({ status }) => status !== 'accepted')
-  const tookMs = performance.now() - began
+  const ended = await eventually(loadOperation, ({ status }) => status !== 'accepted')
+  const tookMs = performance.now() - startedAt
   await stop()
   const { facts: sorted, calls } = await ledger.load(roomId)
   return { ended, checks, sorted, rejections: calls.filter(({ type }) => type === 'RequestRejected'), errors, tookMs }
@@ -99,13 +99,18 @@ const decideCallback = (state: Parameters<typeof decideVendorEvent>[0], fact: Fa
     ours: false,
   })
 
-const notDone = { status: 'rejected', cause: 'accepted-but-not-done', vendor: { errorCode: 0, requestId: 'v' }, confirmation: null }
-const toBen = ['change-owner', { newOwner: 'ben' }] as const
+const notDoneRejection = {
+  status: 'rejected',
+  cause: 'accepted-but-not-done',
+  vendor: { errorCode: 0, requestId: 'v' },
+  confirmation: null,
+}
+const changeOwnerToBen = ['change-owner', { newOwner: 'ben' }] as const
 
 describe("reconciling an accepted operation that the vendor's state does not reflect", () => {
   it('rejects the operation after exactly two reconciliation checks', async () => {
-    const { ended, checks, sorted } = await runScenario(...toBen, () => ownedBy('anna'))
-    expect(ended).toMatchObject(notDone)
+    const { ended, checks, sorted } = await runScenario(...changeOwnerToBen, () => ownedBy('anna'))
+    expect(ended).toMatchObject(notDoneRejection)
     expect(checks).toHaveLength(2)
     expect(checks[1]! - checks[0]!).toBeGreaterThanOrEqual(secondCheckMs - 1)
     expect(checks[1]! - checks[0]!).toBeLessThan(secondCheckMs + 2 * tickMs)
@@ -114,18 +119,18 @@ describe("reconciling an accepted operation that the vendor's state does not ref
   })
 
   it('stores an unrelated change once, without attributing it to the operation', async () => {
-    const { ended, sorted } = await runScenario(...toBen, () => ownedBy('eva'))
-    expect(ended).toMatchObject(notDone)
-    const found = sorted.slice(1).map(({ type, metadata: { source, operationId } }) => [type, source, operationId])
-    expect(found).toEqual([
+    const { ended, sorted } = await runScenario(...changeOwnerToBen, () => ownedBy('eva'))
+    expect(ended).toMatchObject(notDoneRejection)
+    const reconciledFacts = sorted.slice(1).map(({ type, metadata: { source, operationId } }) => [type, source, operationId])
+    expect(reconciledFacts).toEqual([
       ['OwnerChanged', 'reconciliation', undefined],
       ['RoomObserved', 'reconciliation', undefined],
     ])
   })
 
   it('rejects the operation only once when several instances reconcile it', async () => {
-    const { ended, rejections, errors } = await runScenario(...toBen, () => ownedBy('anna'), { instances: 3 })
-    expect(ended).toMatchObject(notDone)
+    const { ended, rejections, errors } = await runScenario(...changeOwnerToBen, () => ownedBy('anna'), { instances: 3 })
+    expect(ended).toMatchObject(notDoneRejection)
     expect(rejections.map(({ data }) => data)).toEqual([
       { operationId: 'op', vendor: { errorCode: 0, requestId: 'v' }, cause: ended.cause },
     ])
@@ -133,17 +138,17 @@ describe("reconciling an accepted operation that the vendor's state does not ref
   })
 
   it('confirms the operation if the second check shows that the change was applied', async () => {
-    const { ended, checks } = await runScenario(...toBen, (n) => ownedBy(n === 0 ? 'anna' : 'ben'))
+    const { ended, checks } = await runScenario(...changeOwnerToBen, (n) => ownedBy(n === 0 ? 'anna' : 'ben'))
     expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', undefined, 2])
   })
 
   it('checks the room a third time if the vendor does not respond to the second check', async () => {
-    const { ended, checks } = await runScenario(...toBen, (n) => (n === 1 ? timeout : ownedBy('anna')))
+    const { ended, checks } = await runScenario(...changeOwnerToBen, (n) => (n === 1 ? timeout : ownedBy('anna')))
     expect([ended.status, checks.length]).toEqual(['rejected', 3])
   })
 
   it('repeats the check if a callback arrives while the room is being fetched from the vendor', async () => {
-    const { ended, checks } = await runScenario(...toBen, async (n, ledger) => {
+    const { ended, checks } = await runScenario(...changeOwnerToBen, async (n, ledger) => {
       const info = { roomName: `at ${n}` }
       if (n < 2) {
         await ledger.record(roomId, (state) =>

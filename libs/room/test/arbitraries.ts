@@ -52,9 +52,9 @@ type GeneratedFact = readonly [Fact, number, boolean, number]
 /** A broadcast that ends with owner changes in the same millisecond, followed by a change after the room is destroyed. */
 const tiedEnd: fc.Arbitrary<readonly GeneratedFact[]> = fc
   .tuple(fc.array(fc.tuple(account, account), { minLength: 2, maxLength: 3 }), fc.constantFrom(301, 500), fc.tuple(account, account))
-  .map(([tied, end, [from, to]]) => [
-    ...tied.map(([before, after], tie): GeneratedFact => [ownerChanged(before, after), 301, false, tie]),
-    [{ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser' } }, end, false, 0],
+  .map(([tiedChanges, destroyMs, [from, to]]) => [
+    ...tiedChanges.map(([before, after], idPrefix): GeneratedFact => [ownerChanged(before, after), 301, false, idPrefix]),
+    [{ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser' } }, destroyMs, false, 0],
     [ownerChanged(from, to), 1000, false, 0],
   ])
 
@@ -71,13 +71,13 @@ export const arbitraryFacts = (options: { maxLength?: number } = {}): fc.Arbitra
       tiedEnd,
     )
     .map((generated) =>
-      generated.map(([event, ms, isImprecise, tie], revision) => {
-        const wholeSecond = isImprecise && event.type === 'RoomCreated'
+      generated.map(([event, ms, isImprecise, idPrefix], revision) => {
+        const isWholeSecond = isImprecise && event.type === 'RoomCreated'
         return fact(
           event,
-          wholeSecond ? Math.floor(ms / 1000) * 1000 : ms,
-          { timeSource: wholeSecond ? 'createTime' : isImprecise && tie > 6 ? 'received' : 'eventTime' },
-          { revision, id: `${tie}-${revision}` },
+          isWholeSecond ? Math.floor(ms / 1000) * 1000 : ms,
+          { timeSource: isWholeSecond ? 'createTime' : isImprecise && idPrefix > 6 ? 'received' : 'eventTime' },
+          { revision, id: `${idPrefix}-${revision}` },
         )
       }),
     )
@@ -86,9 +86,9 @@ export const arbitraryFacts = (options: { maxLength?: number } = {}): fc.Arbitra
 export const arbitraryShuffledFacts: fc.Arbitrary<{ once: RecordedFact[]; again: RecordedFact[] }> = arbitraryFacts().chain((once) =>
   fc
     .tuple(fc.shuffledSubarray(once, { minLength: once.length, maxLength: once.length }), fc.subarray(once))
-    .chain(([order, twice]) => {
-      const all = [...order, ...twice]
-      return fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length })
+    .chain(([shuffled, duplicates]) => {
+      const withDuplicates = [...shuffled, ...duplicates]
+      return fc.shuffledSubarray(withDuplicates, { minLength: withDuplicates.length, maxLength: withDuplicates.length })
     })
     .map((again) => ({ once, again })),
 )

@@ -10,8 +10,8 @@ import { casesOf } from '../../../test/support/random-cases.js'
 describe('buildBroadcasts', () => {
   it('matches the reference implementation for lost, late, simultaneous, and duplicate events', () => {
     fc.assert(
-      fc.property(arbitraryLedgers, (all) => {
-        const facts = all.map(withTotals)
+      fc.property(arbitraryLedgers, (ledgerFacts) => {
+        const facts = ledgerFacts.map(withTotals)
         const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
           ({ roomId: _id, statisticsSource: _source, recordedAt: _at, ...row }) => row,
         )

@@ -35,69 +35,73 @@ const decide = (events: readonly RoomEvent[], observation: Parameters<typeof bui
   decideObservation(foldRoom(events), buildObservation(observation, checkStartMs))
 
 describe('a callback that arrives while a reconciliation check is in flight', () => {
-  const room = receivedFact(created('anna', { roomName: 'a', category: [1] }), 0, 100)
-  const asked = 1000
+  const roomCreated = receivedFact(created('anna', { roomName: 'a', category: [1] }), 0, 100)
+  const checkStartMs = 1000
 
   it.each([
     ['the response already shows the new owner', 'ben', 'ben'],
     ['the response still shows the old owner', 'anna', 'ben'],
     ['the response shows an unreported third owner', 'carla', 'ben'],
-  ])('takes precedence over the owner that the check returned if %s', (_, seen, now) => {
+  ])('takes precedence over the owner that the check returned if %s', (_, observedOwner, expectedOwner) => {
     const change = receivedFact(ownerChanged('anna', 'ben'), 1050, 1090)
-    expect(decide([room, change], { owner: seen }, asked)).toEqual([])
-    expect(foldRoom([room, change]).life?.owner).toBe(now)
+    expect(decide([roomCreated, change], { owner: observedOwner }, checkStartMs)).toEqual([])
+    expect(foldRoom([roomCreated, change]).life?.owner).toBe(expectedOwner)
   })
 
   it('does not prevent the check from recording changes to other fields', () => {
     const update = receivedFact(updated({ roomName: 'b' }), 1050, 1090)
-    const decided = decide([room, update], { owner: 'ben', info: { roomName: 'a', category: [2] } }, asked)
-    expect(toEvents(decided).slice(0, 2)).toEqual([updated({ category: [2] }), ownerChanged('anna', 'ben')])
+    const newEvents = decide([roomCreated, update], { owner: 'ben', info: { roomName: 'a', category: [2] } }, checkStartMs)
+    expect(toEvents(newEvents).slice(0, 2)).toEqual([updated({ category: [2] }), ownerChanged('anna', 'ben')])
   })
 
   it.each([
     ['a create callback', [receivedFact(created('anna'), 1050, 1090)], { exists: false }],
-    ['a destroy callback', [room, receivedFact(destroyed(), 1050, 1090)], { exists: true, owner: 'anna' }],
+    ['a destroy callback', [roomCreated, receivedFact(destroyed(), 1050, 1090)], { exists: true, owner: 'anna' }],
     [
       'a pair of destroy and create callbacks',
-      [room, receivedFact(destroyed(), 1040, 1080), receivedFact(created('eva'), 1050, 1090)],
+      [roomCreated, receivedFact(destroyed(), 1040, 1080), receivedFact(created('eva'), 1050, 1090)],
       { exists: true, owner: 'anna' },
     ],
-    ['another check', [room, receivedFact(observed(true, 'anna'), 1050, 1090)], { exists: false }],
+    ['another check', [roomCreated, receivedFact(observed(true, 'anna'), 1050, 1090)], { exists: false }],
   ])("causes the check's result to be discarded if %s is recorded before the check finishes", (_, events, response) => {
-    expect(decide(events, response, asked)).toEqual([])
+    expect(decide(events, response, checkStartMs)).toEqual([])
   })
 
   it('is not overridden by a check that confirms a pending operation', () => {
     const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 500)
-    const events = [room, request, accepted('op', 600), receivedFact(ownerChanged('ben', 'carla'), 1050, 1090)]
-    const decided = decide(events, { owner: 'ben', operationId: 'op' }, asked)
-    expect(toEvents(decided)).toEqual([observed(true, 'ben')])
-    const state = append(foldRoom(events), decided, 1100)
+    const events = [roomCreated, request, accepted('op', 600), receivedFact(ownerChanged('ben', 'carla'), 1050, 1090)]
+    const newEvents = decide(events, { owner: 'ben', operationId: 'op' }, checkStartMs)
+    expect(toEvents(newEvents)).toEqual([observed(true, 'ben')])
+    const state = append(foldRoom(events), newEvents, 1100)
     expect(state.life?.owner).toBe('carla')
     expect(getOperation(state, 'op').status).toBe('confirmed')
   })
 })
 
 describe("a reconciliation check when the vendor's clock is ahead", () => {
-  const ahead = 2000
-  const room = receivedFact(created('anna', { roomName: 'a' }), ahead, 10)
+  const skewMs = 2000
+  const roomCreated = receivedFact(created('anna', { roomName: 'a' }), skewMs, 10)
 
   it('is ordered after a recent RoomCreated event and does not start a new broadcast', () => {
-    const decided = decide([room], { owner: 'anna', info: { roomName: 'a', notice: 'n' } }, 100)
-    expect(decided.map(({ metadata }) => metadata.occurredAt)).toEqual([at(ahead + 1)])
-    expect(append(foldRoom([room]), decided, 200).life).toMatchObject({ life: 1, origin: 'created', info: { roomName: 'a', notice: 'n' } })
+    const newEvents = decide([roomCreated], { owner: 'anna', info: { roomName: 'a', notice: 'n' } }, 100)
+    expect(newEvents.map(({ metadata }) => metadata.occurredAt)).toEqual([at(skewMs + 1)])
+    expect(append(foldRoom([roomCreated]), newEvents, 200).life).toMatchObject({
+      life: 1,
+      origin: 'created',
+      info: { roomName: 'a', notice: 'n' },
+    })
   })
 
   it('applies an owner change even if the previous change has a later vendor timestamp', () => {
-    const change = receivedFact(ownerChanged('anna', 'ben'), ahead + 50, 60)
-    const state = foldRoom([room, change])
+    const change = receivedFact(ownerChanged('anna', 'ben'), skewMs + 50, 60)
+    const state = foldRoom([roomCreated, change])
     const after = append(state, decideObservation(state, buildObservation({ owner: 'carla' }, 100)), 200)
     expect(after.life?.owner).toBe('carla')
     expect(decideObservation(after, buildObservation({ owner: 'carla' }, 300))).toEqual([])
   })
 
   it('marks a newly created room as destroyed if the vendor no longer has it', () => {
-    const state = append(foldRoom([room]), decide([room], { exists: false }, 100), 200)
+    const state = append(foldRoom([roomCreated]), decide([roomCreated], { exists: false }, 100), 200)
     expect(state.life).toMatchObject({ life: 1, status: 'destroyed', destroyCause: null })
   })
 
@@ -118,17 +122,17 @@ describe('reconciling a room with a random history', () => {
       }),
     )
     fc.assert(
-      fc.property(arbitraryFacts(), responses, fc.integer({ min: 0, max: 6000 }), (all, response, asked) => {
+      fc.property(arbitraryFacts(), responses, fc.integer({ min: 0, max: 6000 }), (facts, response, checkStartMs) => {
         // If the creation time has one-second precision, a `RoomDestroyed` event in that second sorts first, as if the room ID was reused.
-        fc.pre(asked >= 4000 || !all.some(({ metadata }) => metadata.timeSource === 'createTime'))
-        const recordedEarlier = all.map((original): RecordedFact => ({
+        fc.pre(checkStartMs >= 4000 || !facts.some(({ metadata }) => metadata.timeSource === 'createTime'))
+        const recordedEarlier = facts.map((original): RecordedFact => ({
           ...original,
           metadata: { ...original.metadata, recordedAt: at(-1) },
         }))
         const state = foldRoom(recordedEarlier)
-        const after = append(state, decideObservation(state, buildObservation(response, asked)), 7000)
-        const { exists, ...reported } = response
-        expect(after.life ?? { status: 'destroyed' }).toMatchObject({ status: exists ? 'active' : 'destroyed', ...reported })
+        const after = append(state, decideObservation(state, buildObservation(response, checkStartMs)), 7000)
+        const { exists, ...reportedValues } = response
+        expect(after.life ?? { status: 'destroyed' }).toMatchObject({ status: exists ? 'active' : 'destroyed', ...reportedValues })
         expect(decideObservation(after, buildObservation(response, 8000))).toEqual([])
         // The previous owner of a reconciled change is only the ledger's assumption, so the trail omits it.
         const changes = readOwnerTrail(after.facts.map(trailEntry)).items.filter(({ source }) => source === 'reconciliation')
@@ -141,28 +145,41 @@ describe('reconciling a room with a random history', () => {
 
 describe("statistics from the vendor's response to a destroy command", () => {
   const statistics = { totalViewers: 7 }
-  const asked = [receivedFact(created('anna'), 0, 10), requested('RoomDestructionRequested', 'op', {}, 20), accepted('op', 30, statistics)]
+  const acceptedDestroyEvents = [
+    receivedFact(created('anna'), 0, 10),
+    requested('RoomDestructionRequested', 'op', {}, 20),
+    accepted('op', 30, statistics),
+  ]
   const getStatistics = (events: readonly RoomEvent[]) => {
     const { life, operations } = foldRoom(events)
     return getLifeStatistics(life!, operations)
   }
-  const found = recorded(destroyed(null), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
+  const reconciledDestroy = recorded(destroyed(null), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
 
   it.each([
     ['before', 25],
     ['after', 600],
   ])('are kept when a late destroy callback arrives with a timestamp %s the reconciliation check', (_, ms) => {
-    expect(getStatistics([...asked, found])).toEqual({ statistics, statisticsSource: 'command' })
-    expect(getStatistics([...asked, found, receivedFact(destroyed(), ms, 700)])).toEqual({ statistics, statisticsSource: 'command' })
+    expect(getStatistics([...acceptedDestroyEvents, reconciledDestroy])).toEqual({ statistics, statisticsSource: 'command' })
+    expect(getStatistics([...acceptedDestroyEvents, reconciledDestroy, receivedFact(destroyed(), ms, 700)])).toEqual({
+      statistics,
+      statisticsSource: 'command',
+    })
   })
 
   it('are returned when the command is confirmed by reconciliation rather than by a callback', () => {
-    const gone = recorded(observed(false), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
-    expect(getStatistics([...asked, receivedFact(destroyed(), 25, 40), gone])).toEqual({ statistics, statisticsSource: 'command' })
-    expect(foldRoom([...asked, receivedFact(destroyed(), 25, 40), gone]).life?.updatedAt).toBe(at(25))
+    const missingRoomCheck = recorded(observed(false), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
+    expect(getStatistics([...acceptedDestroyEvents, receivedFact(destroyed(), 25, 40), missingRoomCheck])).toEqual({
+      statistics,
+      statisticsSource: 'command',
+    })
+    expect(foldRoom([...acceptedDestroyEvents, receivedFact(destroyed(), 25, 40), missingRoomCheck]).life?.updatedAt).toBe(at(25))
   })
 
   it('are not carried over when the room is created again', () => {
-    expect(getStatistics([...asked, found, receivedFact(created('eva'), 800, 810)])).toEqual({ statistics: null, statisticsSource: null })
+    expect(getStatistics([...acceptedDestroyEvents, reconciledDestroy, receivedFact(created('eva'), 800, 810)])).toEqual({
+      statistics: null,
+      statisticsSource: null,
+    })
   })
 })

@@ -7,7 +7,7 @@ const receivedFact = (event: Parameters<typeof fact>[0], ms: number, recordedMs:
   fact(event, ms, { recordedAt: at(recordedMs) }, id === undefined ? {} : { id })
 
 describe("reconciliation, when the vendor's clock is behind", () => {
-  const room = () => [
+  const buildCheckedRoom = () => [
     receivedFact(created('anna', { roomName: 'a' }), 0, 10),
     receivedFact(observed(true, 'anna', { roomName: 'a' }), 10_000, 10_050),
   ]
@@ -23,13 +23,15 @@ describe("reconciliation, when the vendor's clock is behind", () => {
     ['an owner change long before the check', ownerChanged('anna', 'ben'), 4000, false],
     ['an owner change after the check', ownerChanged('anna', 'ben'), 10_500, false],
   ])('decides whether another check is needed when a later callback reports %s', (_, event, ms, expected) => {
-    expect(needsRepeatReconciliation(foldRoom([...room(), receivedFact(event, ms, 10_600, 'told')]), 'told')).toBe(expected)
+    expect(needsRepeatReconciliation(foldRoom([...buildCheckedRoom(), receivedFact(event, ms, 10_600, 'told')]), 'told')).toBe(expected)
   })
 
   it('does not require a second check if the callback was recorded before the first check', () => {
-    const [begun, seen] = [receivedFact(created('anna'), 0, 10), receivedFact(ownerChanged('anna', 'ben'), 9500, 9600, 'told')]
-    expect(needsRepeatReconciliation(foldRoom([begun, seen, receivedFact(observed(true, 'carla'), 10_000, 10_050)]), 'told')).toBe(false)
-    expect(needsRepeatReconciliation(foldRoom([begun]), 'unheard of')).toBe(false)
+    const [creation, ownerChange] = [receivedFact(created('anna'), 0, 10), receivedFact(ownerChanged('anna', 'ben'), 9500, 9600, 'told')]
+    expect(
+      needsRepeatReconciliation(foldRoom([creation, ownerChange, receivedFact(observed(true, 'carla'), 10_000, 10_050)]), 'told'),
+    ).toBe(false)
+    expect(needsRepeatReconciliation(foldRoom([creation]), 'unheard of')).toBe(false)
   })
 
   it.each([

@@ -54,14 +54,14 @@ describe('compactRoom', () => {
         const rows = new Map<string, string>()
         for (let from = 0; from < events.length; from += batchSize) {
           const [before, after] = applyEvents(room, events, from, from + batchSize)
-          const [old, now] = [getIndexRows(before), getIndexRows(after)]
-          for (const [key, row] of old) {
-            if (!now.has(key) && rows.get(key) === row) {
+          const [oldRows, newRows] = [getIndexRows(before), getIndexRows(after)]
+          for (const [key, row] of oldRows) {
+            if (!newRows.has(key) && rows.get(key) === row) {
               rows.delete(key)
             }
           }
-          for (const [key, row] of now) {
-            if (old.get(key) !== row) {
+          for (const [key, row] of newRows) {
+            if (oldRows.get(key) !== row) {
               rows.set(key, row)
             }
           }
@@ -91,20 +91,20 @@ describe('compactRoom', () => {
       fact(updated({ roomName: `${n}` }), n * 1000, {}, { revision: n + 1, id: `${n}` }),
     )
     const room = foldRoom([created('anna').at(0, {}, { revision: 0 }), ...facts])
-    const { facts: retained, life } = compactRoom(room)
-    expect(retained.length).toBeLessThan(64)
+    const { facts: retainedFacts, life } = compactRoom(room)
+    expect(retainedFacts.length).toBeLessThan(64)
     expect(life).toEqual(room.life)
   })
 
   it('does not compact simultaneous owner changes until a later change determines their order', () => {
     // Compaction retains more events in a room with high revisions, so do not use the fixtures' shared counter.
     const numberFrom = (first: number, events: readonly RoomEvent[]) => events.map((event, n) => ({ ...event, revision: first + n }))
-    const tied = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
-    const room = foldRoom(numberFrom(0, [created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)]))
+    const tiedChanges = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
+    const room = foldRoom(numberFrom(0, [created('anna').at(0), ...tiedChanges, updated({ roomName: 'later' }).at(2_000)]))
     expect(compactRoom(room, limits).snapshot).toBeUndefined()
     const owners = ['ben', 'emil', 'fred', 'gina', 'hugo', 'ida', 'jon']
-    const later = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
-    const decided = evolveRoom(room, numberFrom(4, later))
-    expect(compactRoom(decided, limits).snapshot).toBeDefined()
+    const laterChanges = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
+    const resolvedRoom = evolveRoom(room, numberFrom(4, laterChanges))
+    expect(compactRoom(resolvedRoom, limits).snapshot).toBeDefined()
   })
 })

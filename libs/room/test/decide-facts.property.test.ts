@@ -18,7 +18,7 @@ const requests = fc.array(
   { maxLength: 4 },
 )
 
-const requestOf = (kind: string, operationId: string, ms: number): RoomEvent => {
+const buildRequest = (kind: string, operationId: string, ms: number): RoomEvent => {
   switch (kind) {
     case 'change-owner':
       return requested('OwnerChangeRequested', operationId, { newOwner: 'ben' }, ms)
@@ -31,7 +31,7 @@ const requestOf = (kind: string, operationId: string, ms: number): RoomEvent => 
   }
 }
 
-const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact => {
+const toIncomingFact = ({ id, type, data, metadata }: RecordedFact): IncomingFact => {
   const { occurredAt, timeSource, actor } = metadata
   // `formerId` is the ID that earlier releases derived from the callback's raw bytes.
   return {
@@ -47,36 +47,36 @@ const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact =>
 }
 
 /** Converts a decided event to the form in which it is read back from the store. */
-const asWritten = ({ id, event, metadata }: UncommittedRoomEvent, revision: number): RoomEvent =>
+const toStoredEvent = ({ id, event, metadata }: UncommittedRoomEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
 it('produces the same events whether callbacks, including duplicates, are processed in a batch or one at a time', () => {
   fc.assert(
     fc.property(
       requests,
-      arbitraryFacts().chain((all) =>
+      arbitraryFacts().chain((facts) =>
         fc.tuple(
-          fc.nat(all.length).map((known) => ({ known: all.slice(0, known), fresh: all.slice(known) })),
+          fc.nat(facts.length).map((known) => ({ known: facts.slice(0, known), fresh: facts.slice(known) })),
           fc
-            .array(fc.nat(Math.max(0, all.length - 1)), { maxLength: 8 })
-            .map((duplicates) => duplicates.flatMap((index) => all[index] ?? [])),
+            .array(fc.nat(Math.max(0, facts.length - 1)), { maxLength: 8 })
+            .map((duplicates) => duplicates.flatMap((index) => facts[index] ?? [])),
         ),
       ),
       (requestSpecs, [{ known, fresh }, duplicates]) => {
-        const ledger = [...known, ...requestSpecs.map(([kind, ms], index) => requestOf(kind, `op-${index}`, ms))]
-        const incoming = [...fresh, ...duplicates].map(incomingOf)
+        const ledger = [...known, ...requestSpecs.map(([kind, ms], index) => buildRequest(kind, `op-${index}`, ms))]
+        const incoming = [...fresh, ...duplicates].map(toIncomingFact)
         let state = foldRoom(ledger)
-        const together = decideVendorEvents(state, incoming)
+        const batchResults = decideVendorEvents(state, incoming)
         let revision = ledger.length
-        const oneByOne = incoming.map((incomingFact) => {
-          const decided = decideVendorEvent(state, incomingFact)
+        const sequentialResults = incoming.map((incomingFact) => {
+          const newEvents = decideVendorEvent(state, incomingFact)
           state = evolveRoom(
             state,
-            decided.map((event) => asWritten(event, revision++)),
+            newEvents.map((event) => toStoredEvent(event, revision++)),
           )
-          return decided
+          return newEvents
         })
-        expect(together).toEqual(oneByOne)
+        expect(batchResults).toEqual(sequentialResults)
       },
     ),
     // Deliberately injected bugs took up to 90 runs to find.

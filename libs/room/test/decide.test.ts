@@ -3,7 +3,7 @@ import { decideVendorEvent, foldRoom, type Fact, type IncomingFact, type RoomEve
 import { accepted, at, created, destroyed, fact, metadataSet, ownerChanged, requested, updated } from './fixtures.js'
 
 /** Builds a callback. By default, it reports a change that our admin account made over REST. */
-const callback = (event: Fact, ms: number, more: Partial<IncomingFact> = {}): IncomingFact => ({
+const callback = (event: Fact, ms: number, overrides: Partial<IncomingFact> = {}): IncomingFact => ({
   id: `callback at ${ms}`,
   fact: event,
   occurredAt: at(ms),
@@ -11,7 +11,7 @@ const callback = (event: Fact, ms: number, more: Partial<IncomingFact> = {}): In
   source: 'callback',
   actor: { kind: 'account', id: 'administrator' },
   ours: true,
-  ...more,
+  ...overrides,
 })
 
 /** Returns the operation that a fact is attributed to, given the events already in the ledger. */
@@ -19,14 +19,15 @@ const getAttribution = (events: readonly RoomEvent[], incoming: IncomingFact) =>
   const [event] = decideVendorEvent(foldRoom(events), incoming)
   return { operationId: event?.metadata.operationId, attribution: event?.metadata.attribution }
 }
-const none = { operationId: undefined, attribution: undefined }
+const noAttribution = { operationId: undefined, attribution: undefined }
 
-const toBen = (operationId: string, ms: number): RoomEvent => requested('OwnerChangeRequested', operationId, { newOwner: 'ben' }, ms)
+const requestChangeToBen = (operationId: string, ms: number): RoomEvent =>
+  requested('OwnerChangeRequested', operationId, { newOwner: 'ben' }, ms)
 const change = ownerChanged('anna', 'ben')
 
 describe('attributing an event to an operation', () => {
   it('links the event to the only matching pending operation', () => {
-    const request = toBen('op-1', 1000)
+    const request = requestChangeToBen('op-1', 1000)
     const [event] = decideVendorEvent(foldRoom([created('anna').at(0), request]), callback(change, 2000))
     expect(event).toEqual({
       id: 'callback at 2000',
@@ -52,39 +53,41 @@ describe('attributing an event to an operation', () => {
   })
 
   it('picks the older of two matching operations and marks the attribution as ambiguous', () => {
-    expect(getAttribution([toBen('op-1', 1000), toBen('op-2', 1500)], callback(change, 2000))).toEqual({
+    expect(getAttribution([requestChangeToBen('op-1', 1000), requestChangeToBen('op-2', 1500)], callback(change, 2000))).toEqual({
       operationId: 'op-1',
       attribution: 'ambiguous',
     })
   })
 
   it('attributes a second callback to the one matching operation that is still pending', () => {
-    const confirmed = fact(change, 2000, { operationId: 'op-1' })
-    expect(getAttribution([toBen('op-1', 1000), toBen('op-2', 1500), confirmed], callback(change, 3000))).toEqual({
+    const confirmingFact = fact(change, 2000, { operationId: 'op-1' })
+    expect(
+      getAttribution([requestChangeToBen('op-1', 1000), requestChangeToBen('op-2', 1500), confirmingFact], callback(change, 3000)),
+    ).toEqual({
       operationId: 'op-2',
       attribution: 'unique',
     })
   })
 
   it('attributes an event to an operation that the vendor has already accepted', () => {
-    expect(getAttribution([toBen('op-1', 1000), accepted('op-1', 1100)], callback(change, 2000)).operationId).toBe('op-1')
+    expect(getAttribution([requestChangeToBen('op-1', 1000), accepted('op-1', 1100)], callback(change, 2000)).operationId).toBe('op-1')
   })
 
   it.each([
     ['up to 5 s after the event', 7000, 'op-1'],
     ['more than 5 s after the event', 7001, undefined],
   ])('tolerates at most 5 s of clock skew (request recorded %s)', (_, requestedMs, operationId) => {
-    expect(getAttribution([toBen('op-1', requestedMs)], callback(change, 2000)).operationId).toBe(operationId)
+    expect(getAttribution([requestChangeToBen('op-1', requestedMs)], callback(change, 2000)).operationId).toBe(operationId)
   })
 
   it('does not attribute a matching change that someone else made', () => {
-    expect(getAttribution([toBen('op-1', 1000)], callback(change, 2000, { ours: false }))).toEqual(none)
+    expect(getAttribution([requestChangeToBen('op-1', 1000)], callback(change, 2000, { ours: false }))).toEqual(noAttribution)
   })
 
   const matchCases: [string, RoomEvent, Fact, boolean][] = [
-    ['a change to a different owner', toBen('op', 0), ownerChanged('anna', 'carla'), false],
-    ['a different kind of change', toBen('op', 0), updated({ roomName: 'x' }), false],
-    ['a metadata change, which cannot be requested', toBen('op', 0), metadataSet({ k: 'v' }), false],
+    ['a change to a different owner', requestChangeToBen('op', 0), ownerChanged('anna', 'carla'), false],
+    ['a different kind of change', requestChangeToBen('op', 0), updated({ roomName: 'x' }), false],
+    ['a metadata change, which cannot be requested', requestChangeToBen('op', 0), metadataSet({ k: 'v' }), false],
     ['a create with the requested owner', requested('RoomCreationRequested', 'op', { owner: 'anna' }, 0), created('anna'), true],
     ['a create with a different owner', requested('RoomCreationRequested', 'op', { owner: 'anna' }, 0), created('ben'), false],
     ['a create when no owner was requested', requested('RoomCreationRequested', 'op', {}, 0), created('admin'), true],
@@ -131,7 +134,7 @@ describe('attributing an update whose fields arrive in separate callbacks', () =
     expect(getAttribution([updateRequest, first], callback(updated({ category: [1] }), 2000)).operationId).toBe('op-1')
   })
   it('does not attribute a callback that repeats an already confirmed field', () => {
-    expect(getAttribution([updateRequest, first], callback(updated({ roomName: 'x' }), 2000))).toEqual(none)
+    expect(getAttribution([updateRequest, first], callback(updated({ roomName: 'x' }), 2000))).toEqual(noAttribution)
   })
   it('attributes a callback with an already confirmed field to another operation if that operation requested the same value', () => {
     const other = requested('RoomUpdateRequested', 'op-2', { roomName: 'x' }, 500)
@@ -146,7 +149,7 @@ describe('duplicate detection', () => {
   it('ignores an event that was already recorded, even if it now matches an operation', () => {
     const incoming = callback(change, 2000)
     const recorded = fact(change, 2000, {}, { id: incoming.id })
-    expect(decideVendorEvent(foldRoom([recorded, toBen('op-1', 1000)]), incoming)).toEqual([])
+    expect(decideVendorEvent(foldRoom([recorded, requestChangeToBen('op-1', 1000)]), incoming)).toEqual([])
   })
   it('ignores a duplicate from before the room was re-created', () => {
     const life = [created('anna').at(0), fact(change, 2000, {}, { id: 'callback at 2000' }), destroyed().at(3000)]

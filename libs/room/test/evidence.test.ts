@@ -26,7 +26,7 @@ import {
   updated,
 } from './fixtures.js'
 
-const renamed = observed(true, 'anna', { roomName: 'c', category: [2] })
+const observedRenamed = observed(true, 'anna', { roomName: 'c', category: [2] })
 
 /** Each row has a label, the request, a later fact, the check's result, and the unverified fields (`null` if the operation is rejected). */
 const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null][] = [
@@ -62,14 +62,20 @@ const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null]
     observedMissing,
     null,
   ],
-  ['the same update by someone else', 'RoomUpdateRequested', updated({ roomName: 'a', category: [1] }), renamed, ['roomName', 'category']],
+  [
+    'the same update by someone else',
+    'RoomUpdateRequested',
+    updated({ roomName: 'a', category: [1] }),
+    observedRenamed,
+    ['roomName', 'category'],
+  ],
 ]
 
 describe('confirming or rejecting an operation based on later events', () => {
   it.each(evidenceCases)(
     'confirms an operation despite a mismatch only if a later event proves that it took effect (event: %s, request: %s)',
-    (_, kind, told, observation, unverified) => {
-      const events = [...acceptedOperationEvents(kind), fact(told, 20_000), recordedCheck(observation)]
+    (_, kind, laterFact, observation, unverified) => {
+      const events = [...acceptedOperationEvents(kind), fact(laterFact, 20_000), recordedCheck(observation)]
       const { status, confirmation, cause } = foldOperation(events)
       expect([status, cause, confirmation?.unverified]).toEqual(
         unverified ? ['confirmed', null, unverified] : ['rejected', 'accepted-but-not-done', undefined],
@@ -90,7 +96,7 @@ describe('confirming or rejecting an operation based on later events', () => {
     expect(foldOperation(events)).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done' })
   })
 
-  const found = { source: 'reconciliation', timeSource: 'observed' } as const
+  const reconciliationMetadata = { source: 'reconciliation', timeSource: 'observed' } as const
   it.each<[RequestType, Fact, Fact, readonly string[] | null]>([
     // The previous owner is only the ledger's assumption.
     ['OwnerChangeRequested', ownerChanged('ben', 'eva'), observed(true, 'eva'), null],
@@ -103,10 +109,10 @@ describe('confirming or rejecting an operation based on later events', () => {
     ['OwnerChangeRequested', observedMissing, observedMissing, null],
   ])(
     'does not count events inferred by reconciliation as proof of success (request: %s, earlier event: %j, latest check: %j)',
-    (kind, reported, observation, unverified) => {
+    (kind, reportedFact, observation, unverified) => {
       const { status, confirmation } = foldOperation([
         ...acceptedOperationEvents(kind),
-        fact(reported, 20_000, found),
+        fact(reportedFact, 20_000, reconciliationMetadata),
         recordedCheck(observation),
       ])
       expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
@@ -114,16 +120,18 @@ describe('confirming or rejecting an operation based on later events', () => {
   )
 
   it('rejects an owner change if the requested account becomes the owner only after the room is re-created', () => {
-    const later = [
+    const laterFacts = [
       ownerChanged('anna', 'eva').at(15_000),
       destroyed().at(20_000),
       created('ben').at(30_000),
       ownerChanged('ben', 'eva').at(40_000),
     ]
-    for (const order of [later, later.toReversed()]) {
-      const told = order.map((reported) => recorded({ type: reported.type, data: reported.data } as Fact, reported.metadata))
+    for (const order of [laterFacts, laterFacts.toReversed()]) {
+      const laterEvents = order.map((reportedFact) =>
+        recorded({ type: reportedFact.type, data: reportedFact.data } as Fact, reportedFact.metadata),
+      )
       expect(
-        foldOperation([...acceptedOperationEvents('OwnerChangeRequested'), ...told, recordedCheck(observed(true, 'eva'))]),
+        foldOperation([...acceptedOperationEvents('OwnerChangeRequested'), ...laterEvents, recordedCheck(observed(true, 'eva'))]),
       ).toMatchObject({ status: 'rejected' })
     }
   })
@@ -148,9 +156,9 @@ describe('confirming or rejecting an operation based on later events', () => {
       const events = [...acceptedOperationEvents(first), ...buildSecondCommand(second, vendor), recordedCheck(observation)]
       expect(foldOperation(events).status).toBe(status)
       // The acceptance of an earlier command is no evidence for a later one.
-      const [other, ok] = buildSecondCommand(second, vendor)
-      const earlier = [other!, ...acceptedOperationEvents(first), ok!, recordedCheck(observation)]
-      expect(foldOperation(earlier).status).toBe('rejected')
+      const [secondRequest, secondAcceptance] = buildSecondCommand(second, vendor)
+      const reorderedEvents = [secondRequest!, ...acceptedOperationEvents(first), secondAcceptance!, recordedCheck(observation)]
+      expect(foldOperation(reorderedEvents).status).toBe('rejected')
     },
   )
 })
@@ -164,47 +172,52 @@ describe('confirming or rejecting an operation based on later commands', () => {
     outcome: RoomEvent[] = [accepted('second', 21_000)],
   ): RoomEvent[] => [...acceptedOperationEvents(kind, first), requested(kind, 'second', second, 20_000), ...outcome]
   const rejection = recorded({ type: 'RequestRejected', data: { operationId: 'second', vendor: { errorCode: 100006 } } })
-  const renames = (outcome?: RoomEvent[]): RoomEvent[] =>
+  const buildTwoRenames = (outcome?: RoomEvent[]): RoomEvent[] =>
     buildTwoCommands('RoomUpdateRequested', { roomName: 'b' }, { roomName: 'c' }, outcome)
-  const changes = (...more: RoomEvent[]): RoomEvent[] => [
+  const buildTwoOwnerChanges = (...laterEvents: RoomEvent[]): RoomEvent[] => [
     ...buildTwoCommands('OwnerChangeRequested', { newOwner: 'ben' }, { newOwner: 'carla' }),
-    ...more,
+    ...laterEvents,
   ]
-  const told = (from: string, to: string): RoomEvent => ownerChanged(from, to).at(22_000, { operationId: 'second' })
-  const third = requested('OwnerChangeRequested', 'third', { newOwner: 'dora' }, 30_000)
-  const named = (roomName: string): Fact => observed(true, 'anna', { roomName })
+  const ownerChangeCallback = (from: string, to: string): RoomEvent => ownerChanged(from, to).at(22_000, { operationId: 'second' })
+  const thirdRequest = requested('OwnerChangeRequested', 'third', { newOwner: 'dora' }, 30_000)
+  const observedWithName = (roomName: string): Fact => observed(true, 'anna', { roomName })
 
   it.each<[string, readonly RoomEvent[], Fact, readonly string[] | null]>([
-    ['the name from an accepted later command', renames(), named('c'), ['roomName']],
-    ['the name from a later command that has no response yet', renames([]), named('c'), ['roomName']],
-    ['the name from a rejected later command', renames([rejection]), named('c'), null],
-    ['a name that neither command requested', renames(), named('a'), null],
+    ['the name from an accepted later command', buildTwoRenames(), observedWithName('c'), ['roomName']],
+    ['the name from a later command that has no response yet', buildTwoRenames([]), observedWithName('c'), ['roomName']],
+    ['the name from a rejected later command', buildTwoRenames([rejection]), observedWithName('c'), null],
+    ['a name that neither command requested', buildTwoRenames(), observedWithName('a'), null],
     [
       'a value that the later command set in another field',
       buildTwoCommands('RoomUpdateRequested', { roomName: 'b' }, { coverUrl: 'c' }),
-      named('c'),
+      observedWithName('c'),
       null,
     ],
-    ['the owner from a later command', changes(), observed(true, 'carla'), ['newOwner']],
+    ['the owner from a later command', buildTwoOwnerChanges(), observed(true, 'carla'), ['newOwner']],
     [
       'the owner from a later command, whose callback reports a different previous owner',
-      changes(told('anna', 'carla')),
+      buildTwoOwnerChanges(ownerChangeCallback('anna', 'carla')),
       observed(true, 'carla'),
       null,
     ],
     [
       "the owner from a later command, whose callback reports the first command's owner",
-      changes(told('ben', 'carla')),
+      buildTwoOwnerChanges(ownerChangeCallback('ben', 'carla')),
       observed(true, 'carla'),
       ['newOwner'],
     ],
     [
       "the owner from a third command, preceded by the second command's owner",
-      changes(third, told('carla', 'dora')),
+      buildTwoOwnerChanges(thirdRequest, ownerChangeCallback('carla', 'dora')),
       observed(true, 'dora'),
       ['newOwner'],
     ],
-    ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
+    [
+      'the owner from a third command, preceded by an unrelated owner',
+      buildTwoOwnerChanges(thirdRequest, ownerChangeCallback('eva', 'dora')),
+      observed(true, 'dora'),
+      null,
+    ],
   ])(
     'confirms a command whose requested value is not in the room only if a later command could have overwritten it (the room has %s)',
     (_, events, observation, unverified) => {
@@ -217,7 +230,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     const rename = requested('RoomUpdateRequested', 'second', { roomName: 'c' }, 20_000)
     const destroy = requested('RoomDestructionRequested', 'second', {}, 20_000)
     const create = acceptedOperationEvents('RoomCreationRequested')
-    expect(foldOperation([...create, rename, recordedCheck(named('c'))]).confirmation?.unverified).toEqual(['roomName'])
+    expect(foldOperation([...create, rename, recordedCheck(observedWithName('c'))]).confirmation?.unverified).toEqual(['roomName'])
     expect(foldOperation([...create, rename, recordedCheck(observed(true, 'eva', { roomName: 'c' }))]).status).toBe('rejected')
     expect(foldOperation([...create, destroy, recordedCheck(observedMissing)]).confirmation?.unverified).toEqual(['owner', 'roomName'])
     expect(foldOperation([...create, rename, recordedCheck(observedMissing)]).status).toBe('rejected')
@@ -232,11 +245,11 @@ describe('confirming or rejecting an operation based on later commands', () => {
   })
 
   it('does not assume success for an operation that the vendor never accepted', () => {
-    const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
-    const state = foldRoom([before!, request!, requested('OwnerChangeRequested', 'second', { newOwner: 'carla' }, 20_000)])
+    const [creation, request] = acceptedOperationEvents('OwnerChangeRequested')
+    const state = foldRoom([creation!, request!, requested('OwnerChangeRequested', 'second', { newOwner: 'carla' }, 20_000)])
     expect(matchesRequestedState(getOperation(state, 'op'), toObservation(observed(true, 'carla')))).toBe(false)
-    const over = foldRoom([before!, request!, destroyed().at(20_000)])
-    expect(matchesRequestedState(getOperation(over, 'op'), toObservation(observedMissing))).toBe(false)
+    const destroyedState = foldRoom([creation!, request!, destroyed().at(20_000)])
+    expect(matchesRequestedState(getOperation(destroyedState, 'op'), toObservation(observedMissing))).toBe(false)
   })
 
   it.each([
@@ -245,10 +258,10 @@ describe('confirming or rejecting an operation based on later commands', () => {
     ['OwnerChangeRequested', ownerChanged('ben', 'eva'), observed(true, 'eva'), true],
   ] as const)(
     'uses later events to tell whether an unanswered command succeeded (request: %s, event: %j, check: %j, expected: %j)',
-    (kind, reported, observation, proven) => {
-      const [before, request] = acceptedOperationEvents(kind)
-      const state = foldRoom([before!, request!, fact(reported, 20_000)])
-      expect(matchesRequestedState(getOperation(state, 'op'), toObservation(observation))).toBe(proven)
+    (kind, reportedFact, observation, isProven) => {
+      const [creation, request] = acceptedOperationEvents(kind)
+      const state = foldRoom([creation!, request!, fact(reportedFact, 20_000)])
+      expect(matchesRequestedState(getOperation(state, 'op'), toObservation(observation))).toBe(isProven)
     },
   )
 })

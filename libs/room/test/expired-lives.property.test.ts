@@ -19,7 +19,7 @@ import { at, created, destroyed, summarizeFact, updated } from './fixtures.js'
 import { longRooms } from './recorded-rooms.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Does to a stream what retention does. */
+/** Empties the events of the broadcasts that ended before `cutoff`, as retention does. */
 const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {
   const expired = findExpiredRoomLives(events, cutoff)
   const data = { lives: expired?.lives, until: expired?.until }

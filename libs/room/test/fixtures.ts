@@ -25,12 +25,12 @@ let counter = 0
 export const recorded = (
   event: Fact | Request | Outcome,
   metadata: Partial<RoomEventMetadata> = {},
-  more: { id?: string; revision?: number } = {},
+  identity: { id?: string; revision?: number } = {},
 ): RoomEvent => {
-  const revision = more.revision ?? counter++
+  const revision = identity.revision ?? counter++
   return {
     ...event,
-    id: more.id ?? `e-${String(revision).padStart(5, '0')}`,
+    id: identity.id ?? `e-${String(revision).padStart(5, '0')}`,
     revision,
     metadata: {
       schema: 1,
@@ -49,28 +49,28 @@ export const fact = (
   event: Fact,
   ms: number,
   metadata: Partial<RoomEventMetadata> = {},
-  more: { id?: string; revision?: number } = {},
-): RecordedFact => recorded(event, { occurredAt: at(ms), ...metadata }, more) as RecordedFact
+  identity: { id?: string; revision?: number } = {},
+): RecordedFact => recorded(event, { occurredAt: at(ms), ...metadata }, identity) as RecordedFact
 
 const roomId = 'r'
 /** Adds a non-enumerable `at` method to a fact, so that `created('anna').at(0)` builds a recorded fact and equality is unaffected. */
-const happens = <Event extends Fact>(event: Event) =>
+const withAtMethod = <Event extends Fact>(event: Event) =>
   Object.defineProperty(event, 'at', {
-    value: (ms: number, ...more: [Partial<RoomEventMetadata>?, { id?: string; revision?: number }?]) => fact(event, ms, ...more),
+    value: (ms: number, ...args: [Partial<RoomEventMetadata>?, { id?: string; revision?: number }?]) => fact(event, ms, ...args),
   }) as Event & { at(ms: number, metadata?: Partial<RoomEventMetadata>, more?: { id?: string; revision?: number }): RecordedFact }
 
-export const created = (owner: string, info: object = {}) => happens({ type: 'RoomCreated', data: { roomId, owner, info } })
-export const updated = (info: object) => happens({ type: 'RoomUpdated', data: { roomId, info } })
+export const created = (owner: string, info: object = {}) => withAtMethod({ type: 'RoomCreated', data: { roomId, owner, info } })
+export const updated = (info: object) => withAtMethod({ type: 'RoomUpdated', data: { roomId, info } })
 /** @param from the previous owner, or undefined if the vendor did not report one */
 export const ownerChanged = (from: string | undefined, to: string) =>
-  happens({ type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } })
-export const destroyed = (cause: string | null = 'DestroyByUser') => happens({ type: 'RoomDestroyed', data: { roomId, cause } })
-export const metadataSet = (entries: Record<string, string>) => happens({ type: 'RoomMetadataSet', data: { roomId, entries } })
-export const metadataDeleted = (...keys: string[]) => happens({ type: 'RoomMetadataDeleted', data: { roomId, keys } })
+  withAtMethod({ type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } })
+export const destroyed = (cause: string | null = 'DestroyByUser') => withAtMethod({ type: 'RoomDestroyed', data: { roomId, cause } })
+export const metadataSet = (entries: Record<string, string>) => withAtMethod({ type: 'RoomMetadataSet', data: { roomId, entries } })
+export const metadataDeleted = (...keys: string[]) => withAtMethod({ type: 'RoomMetadataDeleted', data: { roomId, keys } })
 export const adminsChanged = (change: 'add' | 'delete', ...admins: string[]) =>
-  happens({ type: 'RoomAdminsChanged', data: { roomId, change, admins } })
+  withAtMethod({ type: 'RoomAdminsChanged', data: { roomId, change, admins } })
 export const observed = (exists: boolean, owner?: string, info?: object) =>
-  happens({ type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } })
+  withAtMethod({ type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } })
 
 export const requestedBy = { kind: 'apiKey', id: 'dashboard' } as const
 /** Builds a request as `decideRequest` would, recorded at `ms`. */
@@ -87,10 +87,10 @@ export const accepted = (operationId: string, ms = 0, statistics?: Statistics): 
   outcome({ type: 'RequestAccepted', data: { operationId, vendor: { errorCode: 0 }, ...(statistics && { statistics }) } }, ms)
 
 /** Builds the result of a reconciliation check that started at `ms`. The default time is later than every other event in the tests. */
-export const buildObservation = (answer: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
+export const buildObservation = (overrides: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
   roomId,
   exists: true,
-  ...answer,
+  ...overrides,
   observedAt: at(ms),
   eventId: (name) => `check-${ms}-${name}`,
 })
@@ -103,11 +103,11 @@ export const append = (state: RoomState, events: readonly UncommittedRoomEvent[]
   )
 
 export const getOperation = (state: RoomState, operationId: string): Operation => {
-  const found = state.operations.find((operation) => operation.operationId === operationId)
-  if (!found) {
+  const match = state.operations.find((operation) => operation.operationId === operationId)
+  if (!match) {
     throw new Error(`no operation ${operationId}`)
   }
-  return found
+  return match
 }
 
 /** Converts a fact to an entry of the `owner-trail` projection. */
@@ -115,12 +115,12 @@ export const trailEntry = toOwnerTrailEntry
 export { summarizeFact } from '../src/index.js'
 
 /** Converts a fact to an entry of the `room-history` projection. */
-export const historyFact = (one: RecordedFact): HistoryProjectionEntry => {
-  const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = one.metadata
+export const historyFact = (recordedFact: RecordedFact): HistoryProjectionEntry => {
+  const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = recordedFact.metadata
   return {
-    revision: one.revision,
-    eventId: one.id,
-    type: one.type,
+    revision: recordedFact.revision,
+    eventId: recordedFact.id,
+    type: recordedFact.type,
     occurredAt,
     timeSource,
     ...(occurredAfter !== undefined && { occurredAfter }),
@@ -130,8 +130,8 @@ export const historyFact = (one: RecordedFact): HistoryProjectionEntry => {
     actor,
     ...(operationId !== undefined && { operationId }),
     ...(attribution && { attribution }),
-    ...('from' in one.data && one.data.from !== undefined && { from: one.data.from }),
-    ...('exists' in one.data && { exists: one.data.exists }),
-    values: getReportedValues(one) as HistoryProjectionEntry['values'],
+    ...('from' in recordedFact.data && recordedFact.data.from !== undefined && { from: recordedFact.data.from }),
+    ...('exists' in recordedFact.data && { exists: recordedFact.data.exists }),
+    values: getReportedValues(recordedFact) as HistoryProjectionEntry['values'],
   }
 }

@@ -20,7 +20,7 @@ import { casesOf } from '../../../test/support/random-cases.js'
 /** Deliberately injected bugs took up to 220 runs to find, or up to 2,650 if only the reference comparison could detect them. */
 const runs = { numRuns: casesOf(1000) }
 
-const summary = ({ life }: RoomState) =>
+const summarizeRoom = ({ life }: RoomState) =>
   life && {
     life: life.life,
     status: life.status,
@@ -34,14 +34,14 @@ const summary = ({ life }: RoomState) =>
     cause: life.destroyCause,
   }
 
-const incoming = (fact: RecordedFact): IncomingFact => {
+const toIncomingFact = (fact: RecordedFact): IncomingFact => {
   const { occurredAt, timeSource, source, actor } = fact.metadata
   return { id: fact.id, fact, occurredAt, timeSource, source, actor, ours: false }
 }
 
 /** Handles an incoming fact as the service does: decide, append, and fold. */
 const receive = (state: RoomState, fact: RecordedFact): RoomState => {
-  const [event] = decideVendorEvent(state, incoming(fact))
+  const [event] = decideVendorEvent(state, toIncomingFact(fact))
   return event ? evolveRoom(state, [fact as RoomEvent]) : state
 }
 
@@ -76,15 +76,15 @@ describe('folding events into room state', () => {
   })
 
   it('orders RoomCreated after a RoomDestroyed event from the same second, even if RoomDestroyed arrives later', () => {
-    const loose = { timeSource: 'createTime' } as const
-    const all = [created('anna').at(0), created('ben').at(1000, loose), metadataSet({}).at(1100), destroyed().at(1300)]
-    expect(foldRoom(all).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
+    const wholeSecondTime = { timeSource: 'createTime' } as const
+    const facts = [created('anna').at(0), created('ben').at(1000, wholeSecondTime), metadataSet({}).at(1100), destroyed().at(1300)]
+    expect(foldRoom(facts).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
   })
 
   it('matches the reference implementation', () => {
     fc.assert(
-      fc.property(arbitraryFacts(), (all) => {
-        expect(summary(foldRoom(all))).toEqual(referenceRoom(all)?.room)
+      fc.property(arbitraryFacts(), (facts) => {
+        expect(summarizeRoom(foldRoom(facts))).toEqual(referenceRoom(facts)?.room)
       }),
       { numRuns: casesOf(4000) },
     )
@@ -103,12 +103,15 @@ describe('folding events into room state', () => {
 
   it('detects a duplicate of an event that has no vendor timestamp', () => {
     fc.assert(
-      fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], later) => {
+      fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], laterFacts) => {
         fc.pre(first !== undefined)
-        const received = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
-        const again = { ...received, metadata: { ...received.metadata, occurredAt: at(9_999_999) } }
-        const state = [received, ...rest, ...later.map((fact) => ({ ...fact, id: `later ${fact.id}` }))].reduce(receive, initialRoomState)
-        expect(decideVendorEvent(state, incoming(again))).toEqual([])
+        const receivedFact = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
+        const duplicate = { ...receivedFact, metadata: { ...receivedFact.metadata, occurredAt: at(9_999_999) } }
+        const state = [receivedFact, ...rest, ...laterFacts.map((fact) => ({ ...fact, id: `later ${fact.id}` }))].reduce(
+          receive,
+          initialRoomState,
+        )
+        expect(decideVendorEvent(state, toIncomingFact(duplicate))).toEqual([])
       }),
       runs,
     )
@@ -116,10 +119,10 @@ describe('folding events into room state', () => {
 
   it('starts with a clean state when a destroyed room is created again', () => {
     fc.assert(
-      fc.property(arbitraryFacts(), fc.boolean(), (all, withinSecond) => {
-        const before = foldRoom(all).life?.life ?? 0
-        const meta = {
-          ...all[0]?.metadata,
+      fc.property(arbitraryFacts(), fc.boolean(), (facts, withinSecond) => {
+        const previousLifeNumber = foldRoom(facts).life?.life ?? 0
+        const baseMetadata = {
+          ...facts[0]?.metadata,
           schema: 1,
           recordedAt: at(0),
           source: 'callback',
@@ -127,22 +130,22 @@ describe('folding events into room state', () => {
           actor: { kind: 'account', id: 'a' },
           sdkAppId: 1,
         } as const
-        const end = {
+        const destruction = {
           type: 'RoomDestroyed',
           data: { roomId: 'r', cause: 'DestroyByUser' },
           id: 'z1',
           revision: 100,
-          metadata: { ...meta, occurredAt: at(5400), timeSource: 'eventTime' },
+          metadata: { ...baseMetadata, occurredAt: at(5400), timeSource: 'eventTime' },
         } as RecordedFact
-        const again = {
+        const recreation = {
           type: 'RoomCreated',
           data: { roomId: 'r', owner: 'new', info: {} },
           id: 'z2',
           revision: 101,
-          metadata: { ...meta, occurredAt: at(withinSecond ? 5000 : 6000), timeSource: 'createTime' },
+          metadata: { ...baseMetadata, occurredAt: at(withinSecond ? 5000 : 6000), timeSource: 'createTime' },
         } as RecordedFact
-        const { life } = foldRoom([again, ...all, end])
-        const wasOpen = foldRoom(all).life?.status === 'active'
+        const { life } = foldRoom([recreation, ...facts, destruction])
+        const wasOpen = foldRoom(facts).life?.status === 'active'
         // If the room is not open, `RoomCreated` is not moved. It comes first in its second, and `RoomDestroyed` then ends that broadcast.
         const comesFirst = withinSecond && !wasOpen
         expect(life).toMatchObject({
@@ -153,7 +156,7 @@ describe('folding events into room state', () => {
           metadata: {},
           admins: [],
         })
-        expect(life!.life).toBe(before + (before === 0 && !comesFirst ? 2 : 1))
+        expect(life!.life).toBe(previousLifeNumber + (previousLifeNumber === 0 && !comesFirst ? 2 : 1))
       }),
       runs,
     )

@@ -15,14 +15,14 @@ import { append, buildObservation } from './fixtures.js'
  * Builds a room from events in recording order, for tests in given-when-then style. For example:
  * `given(created('anna').at(0)).when(decideCheck({ owner: 'ben' })).records(ownerChanged('anna', 'ben'), observed(true, 'ben'))`.
  */
-export const given = (...events: readonly RoomEvent[]) => room(foldRoom(events))
+export const given = (...events: readonly RoomEvent[]) => createRoomScenario(foldRoom(events))
 
-const room = (state: RoomState) => ({
+const createRoomScenario = (state: RoomState) => ({
   state,
   /** Asserts that the room's current state has these values. */
   is: (life: Partial<Life>) => expect(state.life).toMatchObject(life),
   /** Records more events. */
-  and: (...events: readonly RoomEvent[]) => room(evolveRoom(state, events)),
+  and: (...events: readonly RoomEvent[]) => createRoomScenario(evolveRoom(state, events)),
   /** Runs a decision on the current state. */
   when: (decide: (state: RoomState) => readonly UncommittedRoomEvent[]) => {
     const decided = decide(state)
@@ -31,12 +31,12 @@ const room = (state: RoomState) => ({
       /** Asserts that the decision produced these events, and returns the room with the events appended. */
       records: (...expected: readonly UncommittedRoomEvent['event'][]) => {
         expect(decided.map(({ event }) => event)).toEqual(expected)
-        return room(append(state, decided, 900_001))
+        return createRoomScenario(append(state, decided, 900_001))
       },
     }
   },
 })
 
 /** Returns the decision for a reconciliation check that started at `ms`. The default time is later than every other test event. */
-export const decideCheck = (answer: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
-  decideObservation(state, buildObservation(answer, ms))
+export const decideCheck = (response: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
+  decideObservation(state, buildObservation(response, ms))

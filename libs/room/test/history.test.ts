@@ -15,23 +15,23 @@ import {
 } from './fixtures.js'
 
 /** Builds the history of facts that were recorded in the given order. */
-const historyOf = (...facts: RecordedFact[]) =>
-  readHistory(facts.map((one, revision) => historyFact({ ...one, revision, id: `e${revision}` })))
+const buildHistory = (...facts: RecordedFact[]) =>
+  readHistory(facts.map((recordedFact, revision) => historyFact({ ...recordedFact, revision, id: `e${revision}` })))
 const change = (field: string, before: unknown, after: unknown, applied = true) => ({ field, before, after, applied })
-const changesIn = (facts: readonly RecordedFact[]) => historyOf(...facts).map(({ changes }) => changes)
+const listChanges = (facts: readonly RecordedFact[]) => buildHistory(...facts).map(({ changes }) => changes)
 const renamed = (roomName: string, ms: number) => updated({ roomName }).at(ms)
 const ownerChange = (from: string, to: string, ms: number) => ownerChanged(from, to).at(ms)
 
 describe('the room history, when listing changes', () => {
   it('lists the initial owner and attributes when a room is created', () => {
-    expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1)])).toEqual([
+    expect(listChanges([created('ann', { roomName: 'A', category: [1, 2] }).at(1)])).toEqual([
       [change('owner', null, 'ann'), change('roomName', null, 'A'), change('category', null, [1, 2])],
     ])
   })
 
   it('lists only the fields whose value changed', () => {
-    const again = updated({ roomName: 'A', category: [1, 2], notice: 'n' }).at(2)
-    expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1), again])[1]).toEqual([change('notice', null, 'n')])
+    const update = updated({ roomName: 'A', category: [1, 2], notice: 'n' }).at(2)
+    expect(listChanges([created('ann', { roomName: 'A', category: [1, 2] }).at(1), update])[1]).toEqual([change('notice', null, 'n')])
   })
 
   it('lists metadata by key, shows a deleted key as null, and ignores the deletion of a missing key', () => {
@@ -41,7 +41,7 @@ describe('the room history, when listing changes', () => {
       metadataSet({ a: '3' }).at(3),
       metadataDeleted('a', 'x').at(4),
     ]
-    expect(changesIn(facts).slice(1)).toEqual([
+    expect(listChanges(facts).slice(1)).toEqual([
       [change('metadata.a', null, '1'), change('metadata.b', null, '2')],
       [change('metadata.a', '1', '3')],
       [change('metadata.a', '3', null)],
@@ -55,7 +55,7 @@ describe('the room history, when listing changes', () => {
       adminsChanged('add', 'bob', 'cid').at(5),
       adminsChanged('add', 'bob').at(4),
     ]
-    expect(changesIn(facts).slice(1)).toEqual([
+    expect(listChanges(facts).slice(1)).toEqual([
       [change('admins', ['bob', 'cid'], ['cid'])],
       [change('admins', ['bob'], ['bob', 'cid'])],
       [change('admins', null, ['bob'], false)],
@@ -63,11 +63,11 @@ describe('the room history, when listing changes', () => {
   })
 
   it('includes the final owner and attributes from the destroy callback', () => {
-    const last = fact(
+    const destruction = fact(
       { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'X', lastInfo: { roomName: 'B', owner: 'eve', viewCount: 7 } } },
       5,
     )
-    const [, destroy] = historyOf(created('ann', { roomName: 'A' }).at(1), last)
+    const [, destroy] = buildHistory(created('ann', { roomName: 'A' }).at(1), destruction)
     expect(destroy).toMatchObject({ afterDestroy: false })
     expect(destroy!.changes).toEqual([change('owner', 'ann', 'eve'), change('roomName', 'A', 'B')])
   })
@@ -75,19 +75,19 @@ describe('the room history, when listing changes', () => {
 
 describe('the room history, given late events', () => {
   it('marks a change as not applied, without a previous value, if a newer value was already recorded', () => {
-    const [, , late] = historyOf(created('ann', { roomName: 'A' }).at(1), renamed('C', 9), renamed('B', 5))
+    const [, , late] = buildHistory(created('ann', { roomName: 'A' }).at(1), renamed('C', 9), renamed('B', 5))
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
   it('does not apply a late change if a newer event has set the same field, even to its existing value', () => {
-    expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
+    expect(listChanges([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
   })
 
   it('updates the `before` value of the next change when a late event is inserted', () => {
     const facts = [created('ann').at(1), ownerChange('bob', 'cid', 9), ownerChange('ann', 'bob', 5)]
-    expect(changesIn(facts).slice(1)).toEqual([[change('owner', 'bob', 'cid')], [change('owner', null, 'bob', false)]])
+    expect(listChanges(facts).slice(1)).toEqual([[change('owner', 'bob', 'cid')], [change('owner', null, 'bob', false)]])
     expect(readHistory(facts.slice(0, 2).map(historyFact))[1]!.changes).toEqual([change('owner', 'ann', 'cid')])
   })
 
@@ -103,7 +103,7 @@ describe('the room history, given late events', () => {
       { life: 1, before: null, applied: false },
     ],
   ])('computes the `life`, `before`, and `applied` fields for %s', (_, facts, { life, ...expected }) => {
-    const last = historyOf(...facts).at(-1)!
+    const last = buildHistory(...facts).at(-1)!
     expect(last.life).toBe(life)
     expect(last.changes).toMatchObject([expected])
   })
@@ -111,13 +111,13 @@ describe('the room history, given late events', () => {
   it('assigns a late change to the correct broadcast, no matter how often the room was re-created', () => {
     const lives = Array.from({ length: 7 }, (_, n) => [created(`owner-${n}`).at(n * 100), destroyed().at(n * 100 + 50)]).flat()
     for (const n of [0, 3, 6]) {
-      const last = historyOf(...lives, ownerChange(`owner-${n}`, 'late', n * 100 + 20)).at(-1)!
+      const last = buildHistory(...lives, ownerChange(`owner-${n}`, 'late', n * 100 + 20)).at(-1)!
       expect(last).toMatchObject({ life: n + 1, late: true, afterDestroy: false, changes: [change('owner', `owner-${n}`, 'late')] })
     }
   })
 
   it('ignores changes to a destroyed room, and starts a new broadcast when reconciliation finds the room', () => {
-    const entries = historyOf(
+    const entries = buildHistory(
       created('ann').at(1),
       destroyed().at(5),
       renamed('B', 9),
@@ -136,14 +136,14 @@ describe('the room history, given late events', () => {
 
 describe('the room history, when determining event times', () => {
   it('uses the destruction time as the creation time if a room is destroyed and re-created in the same second', () => {
-    const again = created('bob').at(5000, { timeSource: 'createTime' })
-    const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)
+    const recreation = created('bob').at(5000, { timeSource: 'createTime' })
+    const [, , entry] = buildHistory(created('ann').at(0), destroyed().at(5300), recreation)
     expect(entry).toMatchObject({ life: 2, occurredAt: at(5300) })
   })
 
   it('orders events correctly when a room is re-created twice in the same second', () => {
     const creates = ['bob', 'cid'].map((owner) => created(owner).at(5000, { timeSource: 'createTime' }))
-    const getLivesAndTimes = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
+    const getLivesAndTimes = (...facts: RecordedFact[]) => buildHistory(...facts).map(({ life, occurredAt }) => [life, occurredAt])
     const [first, second] = [destroyed().at(5300), destroyed().at(5600)]
     expect(getLivesAndTimes(created('ann').at(0), first, ...creates)).toEqual([
       [1, at(0)],
@@ -161,8 +161,8 @@ describe('the room history, when determining event times', () => {
   })
 
   it('uses the recording time for an implausible timestamp and shows the original as claimedAt', () => {
-    const wrong = fact(ownerChange('ann', 'bob', 0), 7, { occurredAt: '1970-01-21T18:51:46.202Z', recordedAt: at(7) })
-    expect(historyOf(created('ann').at(0), wrong)[1]).toMatchObject({
+    const misdatedChange = fact(ownerChange('ann', 'bob', 0), 7, { occurredAt: '1970-01-21T18:51:46.202Z', recordedAt: at(7) })
+    expect(buildHistory(created('ann').at(0), misdatedChange)[1]).toMatchObject({
       occurredAt: at(7),
       timeSource: 'received',
       claimedAt: '1970-01-21T18:51:46.202Z',

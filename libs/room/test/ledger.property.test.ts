@@ -20,21 +20,21 @@ import { casesOf } from '../../../test/support/random-cases.js'
 const runs = { numRuns: casesOf(2500) }
 
 /** Generates a ledger, a shuffled copy of its facts with duplicates, and the `at` and `knownAt` of a query. */
-const cases = arbitraryLedgers.chain((all) =>
+const cases = arbitraryLedgers.chain((facts) =>
   fc.record({
-    all: fc.constant(all),
+    all: fc.constant(facts),
     read: fc
-      .tuple(fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }), fc.subarray(all))
-      .map(([once, again]) => [...once, ...again]),
-    at: fc.option(fc.constantFrom(...getQueryTimes(all)), { nil: undefined }),
-    knownAt: fc.option(fc.constantFrom(...all.map(({ metadata }) => metadata.recordedAt)), { nil: undefined }),
+      .tuple(fc.shuffledSubarray(facts, { minLength: facts.length, maxLength: facts.length }), fc.subarray(facts))
+      .map(([shuffled, duplicates]) => [...shuffled, ...duplicates]),
+    at: fc.option(fc.constantFrom(...getQueryTimes(facts)), { nil: undefined }),
+    knownAt: fc.option(fc.constantFrom(...facts.map(({ metadata }) => metadata.recordedAt)), { nil: undefined }),
   }),
 )
-const known = (all: readonly RecordedFact[], { knownAt }: PointInTimeFilter): RecordedFact[] =>
-  all.filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
+const filterKnownFacts = (facts: readonly RecordedFact[], { knownAt }: PointInTimeFilter): RecordedFact[] =>
+  facts.filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
 
-const inAnyOrder = <T>(items: readonly T[]): string[] => items.map((item) => JSON.stringify(item, keysSorted)).toSorted()
-const keysSorted = (_key: string, value: unknown): unknown =>
+const toSortedJson = <T>(items: readonly T[]): string[] => items.map((item) => JSON.stringify(item, sortKeys)).toSorted()
+const sortKeys = (_key: string, value: unknown): unknown =>
   value && typeof value === 'object' && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     : value
@@ -44,13 +44,13 @@ describe('a historical query on randomly generated events', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const { state, uncertain } = getRoomStateAsOf(foldRoom(read), { at, knownAt })
-        const expected = referenceRoom(known(all, { knownAt }), at)
+        const expected = referenceRoom(filterKnownFacts(all, { knownAt }), at)
         expect(state.life === undefined).toBe(expected === undefined)
         if (!expected) {
           return
         }
         const { room, lacks } = expected
-        const unknown = new Set(lacks.map(({ field }) => field))
+        const uncertainFields = new Set(lacks.map(({ field }) => field))
         const { life, owner, admins, metadata, createdAt, updatedAt, destroyedAt, destroyCause, status, info } = state.life!
         expect({ life, owner, admins, metadata, createdAt, updatedAt, destroyedAt, cause: destroyCause }).toEqual({
           life: room.life,
@@ -63,10 +63,11 @@ describe('a historical query on randomly generated events', () => {
           cause: room.cause,
         })
         // For an uncertain field, the state keeps the last reported value.
-        const certain = (view: object): object => Object.fromEntries(Object.entries(view).filter(([field]) => !unknown.has(field)))
-        expect(certain({ status, ...info })).toEqual(certain({ status: room.status, ...room.info }))
+        const omitUncertain = (view: object): object =>
+          Object.fromEntries(Object.entries(view).filter(([field]) => !uncertainFields.has(field)))
+        expect(omitUncertain({ status, ...info })).toEqual(omitUncertain({ status: room.status, ...room.info }))
         expect(Object.keys(info).toSorted()).toEqual(Object.keys(room.info).toSorted())
-        expect(inAnyOrder(uncertain)).toEqual(inAnyOrder(lacks))
+        expect(toSortedJson(uncertain)).toEqual(toSortedJson(lacks))
       }),
       runs,
     )
@@ -75,8 +76,8 @@ describe('a historical query on randomly generated events', () => {
   it('returns the same owner trail, including gaps and time bounds, as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
-        const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(onceById()), { at, knownAt })
-        const expected = referenceTrail(known(all, { knownAt }), at)
+        const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(createDuplicateFilter()), { at, knownAt })
+        const expected = referenceTrail(filterKnownFacts(all, { knownAt }), at)
         const items = trail.items.map(({ life, to, since, sinceWithin, until, untilWithin, link, eventId, late }) => ({
           life,
           to,
@@ -98,14 +99,14 @@ describe('a historical query on randomly generated events', () => {
 
   it('reports an owner as certain only if the reference implementation agrees', () => {
     fc.assert(
-      fc.property(cases, fc.constantFrom('anna', 'ben', 'carla', 'dora'), ({ all, at: moment, knownAt }, account) => {
-        const at = moment ?? all[0]!.metadata.occurredAt
+      fc.property(cases, fc.constantFrom('anna', 'ben', 'carla', 'dora'), ({ all, at: queryTime, knownAt }, account) => {
+        const at = queryTime ?? all[0]!.metadata.occurredAt
         const { items } = readOwnerTrail(all.map(trailEntry), { at, knownAt })
-        const owned = items.flatMap((item) => {
-          const held = wasOwnerAt(item, at)
-          return item.to === account && held !== 'no' ? [{ life: item.life, eventId: item.eventId, certain: held === 'yes' }] : []
+        const ownedPeriods = items.flatMap((item) => {
+          const ownership = wasOwnerAt(item, at)
+          return item.to === account && ownership !== 'no' ? [{ life: item.life, eventId: item.eventId, certain: ownership === 'yes' }] : []
         })
-        expect(owned).toEqual(referenceOwned(known(all, { knownAt }), account, at))
+        expect(ownedPeriods).toEqual(referenceOwned(filterKnownFacts(all, { knownAt }), account, at))
       }),
       runs,
     )
@@ -115,20 +116,20 @@ describe('a historical query on randomly generated events', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = readHistory(all.map(historyFact), { at, knownAt })
-        const shown = entries.map(({ revision, eventId, life, occurredAt, late, afterDestroy, changes }) => ({
+        const actual = entries.map(({ revision, eventId, life, occurredAt, late, afterDestroy, changes }) => ({
           revision,
           eventId,
           life,
           occurredAt,
           late,
           afterDestroy,
-          changes: inAnyOrder(changes),
+          changes: toSortedJson(changes),
         }))
-        const expected = referenceHistory(known(all, { knownAt }), at).map(({ changes, ...entry }) => ({
+        const expected = referenceHistory(filterKnownFacts(all, { knownAt }), at).map(({ changes, ...entry }) => ({
           ...entry,
-          changes: inAnyOrder(changes),
+          changes: toSortedJson(changes),
         }))
-        expect(shown).toEqual(expected)
+        expect(actual).toEqual(expected)
       }),
       runs,
     )
@@ -159,7 +160,7 @@ describe('a historical query on randomly generated events', () => {
   })
 })
 
-const onceById = () => {
-  const seen = new Set<string>()
-  return ({ eventId }: { readonly eventId: string }): boolean => !seen.has(eventId) && Boolean(seen.add(eventId))
+const createDuplicateFilter = () => {
+  const seenIds = new Set<string>()
+  return ({ eventId }: { readonly eventId: string }): boolean => !seenIds.has(eventId) && Boolean(seenIds.add(eventId))
 }

@@ -70,14 +70,14 @@ const eventTimeMs = fc.oneof(
   fc.constantFrom(300, 301, 1300, 62_000, 180_000),
 )
 /** Recording starts this many milliseconds after the earliest event time. */
-const recordedFrom = 200_000
-/** Implausible times: seconds read as milliseconds, just before 2015, an hour ahead, and the year 9999. The last one is borderline. */
+const recordingStartMs = 200_000
+/** Implausible times: seconds read as milliseconds, just before 2015, an hour ahead, and the year 9999. The last value is borderline. */
 const implausibleTime = fc.constantFrom(
   '1970-01-21T18:51:46.202Z',
   '2014-12-31T23:59:59.999Z',
   at(3_600_000),
   '9999-12-31T23:59:59.999Z',
-  at(recordedFrom + 60_100),
+  at(recordingStartMs + 60_100),
 )
 
 /** Times around the 60 s threshold after which a second destroy callback proves that a create callback was lost. */
@@ -91,7 +91,7 @@ const mostlyWithoutCreates = fc.oneof(
   { weight: 2, arbitrary: callbackFact.filter(([{ type }]) => type === 'RoomDestroyed') },
   { weight: 1, arbitrary: anyFact },
 )
-const drawFacts = (facts: fc.Arbitrary<GeneratedFact>, times: fc.Arbitrary<number>) =>
+const arbitraryFactSpecs = (facts: fc.Arbitrary<GeneratedFact>, times: fc.Arbitrary<number>) =>
   fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), implausibleTime), { minLength: 1, maxLength: 20 })
 
 /**
@@ -100,25 +100,25 @@ const drawFacts = (facts: fc.Arbitrary<GeneratedFact>, times: fc.Arbitrary<numbe
  */
 export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
   .oneof(
-    { weight: 2, arbitrary: drawFacts(anyFact, eventTimeMs) },
-    { weight: 1, arbitrary: drawFacts(mostlyWithoutCreates, spreadEventTimeMs) },
+    { weight: 2, arbitrary: arbitraryFactSpecs(anyFact, eventTimeMs) },
+    { weight: 1, arbitrary: arbitraryFactSpecs(mostlyWithoutCreates, spreadEventTimeMs) },
   )
   .map((generated) =>
-    generated.map(([[event, metadata], ms, kind, tie, impossible], revision) => {
-      const byCreateTime = kind < 10 && event.type === 'RoomCreated'
+    generated.map(([[event, metadata], ms, kind, tieBreaker, implausibleAt], revision) => {
+      const usesCreateTime = kind < 10 && event.type === 'RoomCreated'
       // The vendor documents the creation time in seconds, but milliseconds are accepted too.
-      const toTheSecond = byCreateTime && kind < 8
-      const timed: Partial<RoomEventMetadata> = {
-        recordedAt: at(recordedFrom + 10 * revision),
-        ...(byCreateTime ? { timeSource: 'createTime' } : kind === 10 ? { timeSource: 'received' } : {}),
-        ...((kind === 19 || (byCreateTime && tie === 9)) && { occurredAt: impossible }),
+      const isWholeSecond = usesCreateTime && kind < 8
+      const timeMetadata: Partial<RoomEventMetadata> = {
+        recordedAt: at(recordingStartMs + 10 * revision),
+        ...(usesCreateTime ? { timeSource: 'createTime' } : kind === 10 ? { timeSource: 'received' } : {}),
+        ...((kind === 19 || (usesCreateTime && tieBreaker === 9)) && { occurredAt: implausibleAt }),
         ...metadata,
         // An earlier check found no change.
-        ...(metadata.source === 'reconciliation' && tie % 2 === 0 && { occurredAfter: at(ms - 100 * tie) }),
+        ...(metadata.source === 'reconciliation' && tieBreaker % 2 === 0 && { occurredAfter: at(ms - 100 * tieBreaker) }),
       }
-      return fact(event, toTheSecond ? Math.floor(ms / 1000) * 1000 : ms, timed, {
+      return fact(event, isWholeSecond ? Math.floor(ms / 1000) * 1000 : ms, timeMetadata, {
         revision,
-        id: `${tie}-${String(revision).padStart(2, '0')}`,
+        id: `${tieBreaker}-${String(revision).padStart(2, '0')}`,
       })
     }),
   )

@@ -15,19 +15,19 @@ import { created, destroyed, summarizeFact, observed, requestedBy } from './fixt
 /** Deliberately injected bugs took up to 230 runs to find. */
 const runs = { numRuns: 1000 }
 
-const decided = ({ id, metadata, type, data }: RecordedFact): UncommittedRoomEvent => {
+const toUncommittedEvent = ({ id, metadata, type, data }: RecordedFact): UncommittedRoomEvent => {
   const { occurredAt, timeSource, source, actor } = metadata
   return { id, event: { type, data } as RecordedFact, metadata: { occurredAt, timeSource, source, actor } }
 }
 
 /** Generates facts in recording order, split into batches that are each appended together. */
-const decisions = fc
+const factBatches = fc
   .tuple(arbitraryFacts(), fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 14, maxLength: 14 }))
-  .chain(([all, sizes]) => fc.tuple(fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }), fc.constant(sizes)))
-  .map(([all, sizes]) => {
+  .chain(([facts, sizes]) => fc.tuple(fc.shuffledSubarray(facts, { minLength: facts.length, maxLength: facts.length }), fc.constant(sizes)))
+  .map(([facts, sizes]) => {
     const batches: RecordedFact[][] = []
-    for (let start = 0; start < all.length; start += batches.at(-1)!.length) {
-      batches.push(all.slice(start, start + sizes[batches.length]!))
+    for (let start = 0; start < facts.length; start += batches.at(-1)!.length) {
+      batches.push(facts.slice(start, start + sizes[batches.length]!))
     }
     return batches
   })
@@ -35,15 +35,15 @@ const decisions = fc
 describe('assigning broadcast numbers to new events', () => {
   it('takes all previously stored events into account, for any event order and batch size', () => {
     fc.assert(
-      fc.property(decisions, (batches) => {
+      fc.property(factBatches, (batches) => {
         let state: RoomState = initialRoomState
-        const known: RecordedFact[] = []
+        const knownFacts: RecordedFact[] = []
         for (const batch of batches) {
-          const stamped = assignLifeNumbers(state, batch.map(decided))
-          known.push(...batch)
-          const placed = buildRoomTimeline(known, summarizeFact)
-          const expected = batch.map((one) => placed.find(({ fact }) => fact === one)!.life)
-          expect(stamped).toEqual(expected)
+          const lifeNumbers = assignLifeNumbers(state, batch.map(toUncommittedEvent))
+          knownFacts.push(...batch)
+          const timeline = buildRoomTimeline(knownFacts, summarizeFact)
+          const expected = batch.map((batchFact) => timeline.find(({ fact }) => fact === batchFact)!.life)
+          expect(lifeNumbers).toEqual(expected)
           state = evolveRoom(state, batch)
         }
       }),
@@ -52,12 +52,14 @@ describe('assigning broadcast numbers to new events', () => {
   })
 
   it('returns 0 for a reconciliation check of a room that never existed', () => {
-    expect(assignLifeNumbers(initialRoomState, [decided(observed(false).at(0))])).toEqual([0])
+    expect(assignLifeNumbers(initialRoomState, [toUncommittedEvent(observed(false).at(0))])).toEqual([0])
   })
 
   it('uses the number of the last broadcast when a reconciliation check finds that the room is gone', () => {
     const state = evolveRoom(initialRoomState, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
-    expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
+    expect(assignLifeNumbers(state, [toUncommittedEvent(destroyed(null).at(30)), toUncommittedEvent(observed(false).at(30))])).toEqual([
+      2, 2,
+    ])
   })
 
   it('returns undefined for command requests and vendor responses', () => {

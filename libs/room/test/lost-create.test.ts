@@ -15,7 +15,7 @@ import { at, created, destroyed, fact, historyFact, metadataSet, observed, owner
 
 const minute = 60_000
 const hour = 60 * minute
-const byCheck = { source: 'reconciliation', timeSource: 'observed' } as const
+const checkMetadata = { source: 'reconciliation', timeSource: 'observed' } as const
 
 const destroyedWithCoins = (ms: number, totalGiftCoins: number): RecordedFact =>
   fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', statistics: { totalGiftCoins } } }, ms)
@@ -39,10 +39,13 @@ describe('a room that receives two destroy callbacks with no create callback in 
     ['just over 60 s after the end', hour + minute + 1, {}, 2],
     ['missing an EventTime', 3 * hour, { timeSource: 'received' }, 1],
     ['dated with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
-    ['found by a reconciliation check', 3 * hour, byCheck, 1],
-  ] as const)('has the correct number of broadcasts when the second destroy event is %s', (_, ms, metadata, lives) => {
-    expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
-  })
+    ['found by a reconciliation check', 3 * hour, checkMetadata, 1],
+  ] as const)(
+    'gets a second broadcast only if the vendor dates the second destroy over 60 s after the first (second event: %s)',
+    (_, ms, metadata, lives) => {
+      expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
+    },
+  )
 
   it('starts the 60-second duplicate window at the first destroy callback and does not extend it', () => {
     const first = firstLife()
@@ -61,8 +64,8 @@ describe('a room that receives two destroy callbacks with no create callback in 
 
   it('no longer reports an update between the two callbacks as an anomaly once the second callback arrives', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
-    const listKinds = (all: readonly RecordedFact[]): string[] =>
-      findRoomAnomalies('r', foldRoom(all), { lateMs: minute })
+    const listKinds = (roomFacts: readonly RecordedFact[]): string[] =>
+      findRoomAnomalies('r', foldRoom(roomFacts), { lateMs: minute })
         .map(({ kind }) => kind)
         .filter((kind) => kind !== 'events-missing')
     expect(listKinds(facts)).toEqual(['changed-after-destroy'])
@@ -73,7 +76,7 @@ describe('a room that receives two destroy callbacks with no create callback in 
     const facts = [
       ...firstLife(),
       updated({ roomName: 'Stray' }).at(hour + 5),
-      observed(false).at(hour + 1000, byCheck),
+      observed(false).at(hour + 1000, checkMetadata),
       destroyed().at(9 * hour),
     ]
     expect(listLives(facts)).toEqual([1, 1, 1, 1, 2])
@@ -92,13 +95,13 @@ describe('a room that receives two destroy callbacks with no create callback in 
   })
 
   it('has the same state even if it was compacted before the second callback', () => {
-    const strays = [updated({ roomName: 'Encore' }).at(2 * hour), metadataSet({ topic: 'jazz' }).at(2 * hour + minute)]
-    const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, byCheck))
-    const before = foldRoom([...firstLife(), ...strays, ...checks])
-    const second = [destroyed().at(2 * hour + 2 * minute + 2000)]
+    const strayFacts = [updated({ roomName: 'Encore' }).at(2 * hour), metadataSet({ topic: 'jazz' }).at(2 * hour + minute)]
+    const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, checkMetadata))
+    const before = foldRoom([...firstLife(), ...strayFacts, ...checks])
+    const secondDestroy = [destroyed().at(2 * hour + 2 * minute + 2000)]
     const compacted = compactRoom(before, { min: 3, max: 4 })
-    expect(evolveRoom(compacted, second).life).toEqual(evolveRoom(before, second).life)
-    expect(evolveRoom(compacted, second).life?.info).toEqual({ roomName: 'Encore' })
+    expect(evolveRoom(compacted, secondDestroy).life).toEqual(evolveRoom(before, secondDestroy).life)
+    expect(evolveRoom(compacted, secondDestroy).life?.info).toEqual({ roomName: 'Encore' })
   })
 
   it("sets the broadcast's start time when the missing create callback arrives late", () => {

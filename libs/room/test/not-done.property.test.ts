@@ -19,34 +19,34 @@ describe('confirming or rejecting randomly generated operations', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })
   const owner = fc.constantFrom('anna', 'ben', 'eva')
   const callbackFact: fc.Arbitrary<Fact> = fc.oneof(
-    fc.tuple(owner, info).map(([by, attributes]) => created(by, attributes)),
+    fc.tuple(owner, info).map(([account, attributes]) => created(account, attributes)),
     info.map((attributes) => updated(attributes)),
     fc.tuple(owner, owner).map(([from, to]) => ownerChanged(from, to)),
-    fc.tuple(owner, info).map(([last, attributes]) => destroyedWithLastInfo({ owner: last, ...attributes })),
+    fc.tuple(owner, info).map(([lastOwner, attributes]) => destroyedWithLastInfo({ owner: lastOwner, ...attributes })),
   )
   const checkResult: fc.Arbitrary<Fact> = fc.oneof(
     fc.constant(observedMissing),
-    fc.tuple(owner, info).map(([by, attributes]) => observed(true, by, attributes)),
+    fc.tuple(owner, info).map(([account, attributes]) => observed(true, account, attributes)),
   )
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
   const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
   it('rejects an operation that a reconciliation check contradicts, unless a later event proves that it succeeded', () => {
     fc.assert(
-      fc.property(kinds, facts, checkResult, (kind, others, observation) => {
+      fc.property(kinds, facts, checkResult, (kind, otherFacts, observation) => {
         const events = [
           ...acceptedOperationEvents(kind),
-          ...others.map(([reported, ms]) => fact(reported, ms, { recordedAt: at(ms + 20_000) })),
+          ...otherFacts.map(([reportedFact, ms]) => fact(reportedFact, ms, { recordedAt: at(ms + 20_000) })),
           recordedCheck(observation),
         ]
         const operation = foldOperation(events)
-        const bare = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
-        const mayBeProven = bare.status === 'rejected' && others.some(([, ms]) => ms > 10_000)
-        const namesWhatIsUnverified = (operation.confirmation?.unverified ?? []).length > 0
-        expect(operation.status === bare.status || (mayBeProven && namesWhatIsUnverified)).toBe(true)
+        const baseline = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
+        const mayBeProven = baseline.status === 'rejected' && otherFacts.some(([, ms]) => ms > 10_000)
+        const hasUnverifiedFields = (operation.confirmation?.unverified ?? []).length > 0
+        expect(operation.status === baseline.status || (mayBeProven && hasUnverifiedFields)).toBe(true)
         expect(operation.status === 'rejected').toBe(operation.confirmation === null)
-        for (const known of [events, events.slice(0, -1), [...events.slice(0, -1), rejectedBy()]]) {
-          const state = foldRoom(known)
+        for (const knownEvents of [events, events.slice(0, -1), [...events.slice(0, -1), rejectedBy()]]) {
+          const state = foldRoom(knownEvents)
           expect(getRoomStateAsOf(state, { knownAt: at(10_000_000) }).state.operations).toEqual(state.operations)
         }
       }),
@@ -58,18 +58,20 @@ describe('confirming or rejecting randomly generated operations', () => {
     fc.assert(
       fc.property(
         kinds,
-        facts.chain((drawn) => fc.tuple(fc.constant(drawn), fc.shuffledSubarray(drawn, { minLength: drawn.length }))),
+        facts.chain((generatedFacts) =>
+          fc.tuple(fc.constant(generatedFacts), fc.shuffledSubarray(generatedFacts, { minLength: generatedFacts.length })),
+        ),
         checkResult,
-        (kind, [others, again], observation) => {
-          const end = (order: typeof others) => {
+        (kind, [otherFacts, shuffledFacts], observation) => {
+          const getOutcome = (orderedFacts: typeof otherFacts) => {
             const { status, confirmation } = foldOperation([
               ...acceptedOperationEvents(kind),
-              ...order.map(([reported, ms]) => fact(reported, ms)),
+              ...orderedFacts.map(([reportedFact, ms]) => fact(reportedFact, ms)),
               recordedCheck(observation),
             ])
             return [status, confirmation?.unverified]
           }
-          expect(end(again)).toEqual(end(others))
+          expect(getOutcome(shuffledFacts)).toEqual(getOutcome(otherFacts))
         },
       ),
       { numRuns: casesOf(500) },

@@ -52,14 +52,14 @@ describe('verifying that the vendor carried out an operation', () => {
     'rejects an accepted operation if reconciliation contradicts it (%s, request: %s, observed: %j)',
     (_, kind, observation) => {
       expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
-      const stored = recordedCheck(observation)
-      expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
+      const check = recordedCheck(observation)
+      expect(foldOperation([...acceptedOperationEvents(kind), check])).toMatchObject({
         status: 'rejected',
         cause: 'accepted-but-not-done',
         confirmation: null,
         vendor: { errorCode: 0, statistics },
-        answeredAt: stored.metadata.recordedAt,
-        revision: stored.revision,
+        answeredAt: check.metadata.recordedAt,
+        revision: check.revision,
       })
     },
   )
@@ -74,8 +74,8 @@ describe('verifying that the vendor carried out an operation', () => {
   )
 
   it('keeps an operation pending if the vendor never accepted it, even when reconciliation does not show the change', () => {
-    const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
-    expect(foldOperation([before!, request!, recordedCheck(observed(true, 'anna'))])).toMatchObject({
+    const [creation, request] = acceptedOperationEvents('OwnerChangeRequested')
+    expect(foldOperation([creation!, request!, recordedCheck(observed(true, 'anna'))])).toMatchObject({
       status: 'requested',
       cause: null,
       confirmation: null,
@@ -91,8 +91,12 @@ describe('verifying that the vendor carried out an operation', () => {
 
   it('leaves an operation rejected even if a later callback or reconciliation check matches the request', () => {
     const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
-    for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
-      expect(foldOperation([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
+    for (const lateEvent of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
+      expect(foldOperation([...events, lateEvent])).toMatchObject({
+        status: 'rejected',
+        cause: 'accepted-but-not-done',
+        confirmation: null,
+      })
     }
   })
 })

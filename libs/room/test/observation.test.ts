@@ -6,7 +6,7 @@ import { given, decideCheck } from './given-when-then.js'
 /** The time of the check, which is later than every other event in these tests. */
 const checkedAt = at(900_000)
 const room = given(created('anna', { roomName: 'a', category: [1] }).at(0))
-const missing = decideCheck({ exists: false })
+const missingRoomCheck = decideCheck({ exists: false })
 
 describe('decideObservation', () => {
   it.each([
@@ -20,8 +20,8 @@ describe('decideObservation', () => {
   it.each([
     ['an unknown', given()],
     ['a destroyed', room.and(destroyed().at(5000))],
-  ])('records nothing if the vendor does not have the room (%s room)', (_, known) => {
-    known.when(missing).records()
+  ])('records nothing if the vendor does not have the room (%s room)', (_, scenario) => {
+    scenario.when(missingRoomCheck).records()
   })
 
   it('records events for the changed fields and the new owner, followed by RoomObserved', () => {
@@ -54,7 +54,7 @@ describe('decideObservation', () => {
   })
 
   it('stores RoomDestroyed without a cause if the room is gone', () => {
-    const after = room.when(missing).records(destroyed(null), observed(false))
+    const after = room.when(missingRoomCheck).records(destroyed(null), observed(false))
     after.is({ status: 'destroyed', destroyCause: null, destroyedAt: checkedAt })
   })
 
@@ -87,15 +87,15 @@ describe('the lower time bound (occurredAfter) of a change found by reconciliati
   const renamed = updated({ roomName: 'b' }).at(4000)
 
   it('is the time of the last event that reported the owner', () => {
-    const others = [renamed, observed(true, undefined, { roomName: 'b' }).at(5000)]
-    expect(getLowerBounds({ owner: 'ben' }, ...others).OwnerChanged).toBe(at(0))
-    expect(getLowerBounds({ owner: 'ben' }, ownerChanged('anna', 'eva').at(3000), ...others).OwnerChanged).toBe(at(3000))
-    expect(getLowerBounds({ owner: 'ben' }, observed(true, 'anna').at(6000), ...others).OwnerChanged).toBe(at(6000))
+    const otherEvents = [renamed, observed(true, undefined, { roomName: 'b' }).at(5000)]
+    expect(getLowerBounds({ owner: 'ben' }, ...otherEvents).OwnerChanged).toBe(at(0))
+    expect(getLowerBounds({ owner: 'ben' }, ownerChanged('anna', 'eva').at(3000), ...otherEvents).OwnerChanged).toBe(at(3000))
+    expect(getLowerBounds({ owner: 'ben' }, observed(true, 'anna').at(6000), ...otherEvents).OwnerChanged).toBe(at(6000))
   })
   it('is the time of the last event that reported the changed field', () => {
-    const others = [renamed, ownerChanged('anna', 'ben').at(5000)]
-    expect(getLowerBounds({ info: { category: [2] } }, ...others).RoomUpdated).toBe(at(0))
-    expect(getLowerBounds({ info: { roomName: 'c' } }, ...others).RoomUpdated).toBe(at(4000))
+    const otherEvents = [renamed, ownerChanged('anna', 'ben').at(5000)]
+    expect(getLowerBounds({ info: { category: [2] } }, ...otherEvents).RoomUpdated).toBe(at(0))
+    expect(getLowerBounds({ info: { roomName: 'c' } }, ...otherEvents).RoomUpdated).toBe(at(4000))
   })
   it('is the earliest lower bound of any changed field if several fields changed', () => {
     expect(getLowerBounds({ info: { roomName: 'c', category: [2], notice: 'n' } }, renamed).RoomUpdated).toBe(at(0))
@@ -116,15 +116,15 @@ describe('the lower time bound (occurredAfter) of a change found by reconciliati
 describe('a reconciliation check that resolves an operation', () => {
   const buildRequest = (type: Parameters<typeof requested>[0], parameters: object): RoomEvent => requested(type, 'op', parameters, 1000)
   /** Adds events to an existing room, then runs a check for the operation. */
-  const resolveOperation = (events: readonly RoomEvent[], response: Partial<Observation>, known = room) => {
-    const check = known.and(...events).when(decideCheck({ ...response, operationId: 'op' }))
+  const resolveOperation = (events: readonly RoomEvent[], response: Partial<Observation>, scenario = room) => {
+    const check = scenario.and(...events).when(decideCheck({ ...response, operationId: 'op' }))
     const { operations, life } = check.records(...check.decided.map(({ event }) => event)).state
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
   it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
-    const noticed = observed(true, 'anna', { notice: 'before' }).at(500)
-    const { decided, operation } = resolveOperation([noticed, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
+    const earlierCheck = observed(true, 'anna', { notice: 'before' }).at(500)
+    const { decided, operation } = resolveOperation([earlierCheck, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
       owner: 'ben',
       info: { notice: 'n', roomName: 'a' },
     })
@@ -184,8 +184,8 @@ describe('a reconciliation check that resolves an operation', () => {
   it.each([
     ['a known', room, ['RoomDestroyed', 'RoomObserved']],
     ['an unknown', given(), ['RoomObserved']],
-  ])('confirms a destroy command if the vendor no longer has the room (%s room)', (_, known, types) => {
-    const { decided, operation } = resolveOperation([buildRequest('RoomDestructionRequested', {})], { exists: false }, known)
+  ])('confirms a destroy command if the vendor no longer has the room (%s room)', (_, scenario, types) => {
+    const { decided, operation } = resolveOperation([buildRequest('RoomDestructionRequested', {})], { exists: false }, scenario)
     expect(decided).toEqual(types.map((type) => [type, 'op']))
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
     expect(operation.confirmation).not.toHaveProperty('unverified')

@@ -24,8 +24,8 @@ const report = fc.oneof(
  * @param times Unix milliseconds
  */
 export const arbitraryOnAirEvents = (times: fc.Arbitrary<number>): fc.Arbitrary<OnAirEvent[]> =>
-  fc.array(fc.tuple(report, times, times, fc.nat(9)), { maxLength: 14, size: 'max' }).map((drawn) =>
-    drawn.map(([event, time, otherTime, kind], index) => {
+  fc.array(fc.tuple(report, times, times, fc.nat(9)), { maxLength: 14, size: 'max' }).map((generated) =>
+    generated.map(([event, time, otherTime, kind], index) => {
       const occurredAt = new Date(time).toISOString()
       const isFromCheck = event.type === 'SeatsChanged' && kind < 3
       const metadata = {

@@ -15,9 +15,9 @@ export interface SimulatedRoom {
   readonly onAir: readonly OnAirEvent[]
   /** The time during which each account really held a seat and was connected. */
   readonly truth: readonly AccountInterval[]
-  /** The time from each undetected loss until the next create callback that was not lost, for each account that the loss concerns. */
+  /** The time from each undetected loss until the next create callback that was not lost, for each affected account. */
   readonly undetectedLosses: readonly AccountInterval[]
-  /** The time from each lost heartbeat until the account lost its seat or the room ended, if the vendor had not noticed the loss by then. */
+  /** The time from each lost heartbeat until the account lost its seat or the room ended, if the vendor had not yet noticed the loss. */
   readonly unnoticedOutages: readonly AccountInterval[]
   /** The names of the situations that occurred. */
   readonly cases: ReadonlySet<string>
@@ -29,7 +29,7 @@ interface Loss {
   readonly accounts: readonly string[]
   /** The seat that the accounts lost, `room` for a destroy, or `presence` if the ledger missed that they are offline. */
   readonly subject: number | 'room' | 'presence'
-  /** Undefined until the ledger next hears about the subject. */
+  /** Undefined until the ledger receives its next report about the subject. */
   isDetected?: boolean
 }
 
@@ -51,7 +51,7 @@ class RoomSimulation {
   private readonly noticeTimes = new Map<string, number>()
   private lastRoomCheck: string | undefined
   private lastSeatCheck: string | undefined
-  /** The accounts whose current seat the ledger has not heard about, because the callback was lost. */
+  /** The accounts whose current seat is unknown to the ledger, because the callback was lost. */
   private readonly unreportedHolders = new Set<string>()
   private readonly facts: RecordedFact[] = []
   private readonly onAir: OnAirEvent[] = []
@@ -129,7 +129,7 @@ class RoomSimulation {
     }
   }
 
-  /** Lets time pass, during which the vendor notices lost heartbeats. */
+  /** Advances the clock by `duration` milliseconds, during which the vendor notices lost heartbeats. */
   private wait(duration: number): void {
     const end = this.time + duration
     const dueNotices = [...this.noticeTimes].filter(([, time]) => time <= end).toSorted((a, b) => a[1] - b[1])
@@ -181,7 +181,7 @@ class RoomSimulation {
     if (isDelivered) {
       this.resolveLosses(false, ({ subject, accounts }) => typeof subject === 'number' && accounts.includes(account))
     }
-    // If the ledger first hears about the account's seat from a later list of all seats, it concludes that the account is online again.
+    // If the ledger first learns the account's seat from a later list of all seats, it concludes that the account is online again.
     const mayAppearOnline = this.listsAllSeats && this.unreportedHolders.has(account)
     if (!isDelivered || mayAppearOnline) {
       this.losses.push({ time: cause === 'Leave' ? this.time : this.outageStarts.get(account)!, accounts: [account], subject: 'presence' })
@@ -269,7 +269,7 @@ class RoomSimulation {
   }
 
   /**
-   * Decides whether the matching losses are detected. Only the first news after a loss can detect it:
+   * Decides whether the matching losses are detected. Only the first report after a loss can reveal the loss:
    * - A lost seat callback is detected if the next check takes the previous holder off the seat. That check must come before the room
    *   ends, and before another callback lists the seat, seats the previous holder, or reports that account offline.
    * - A lost destroy is detected if a check finds the room missing, or if the create callback of the next life arrives.

@@ -19,7 +19,7 @@ const seats = (seconds: number, holders: Record<number, string | null>, metadata
 }
 const presence = (seconds: number, account: string, cause: string) =>
   event(seconds, { type: 'PresenceChanged', data: { roomId: 'r', accounts: [account], online: /Enter|Recover/.test(cause), cause } })
-const check = (lastCheck: number) => ({ source: 'reconciliation', occurredAfter: at(lastCheck) })
+const checkMetadata = (lastCheckSeconds: number) => ({ source: 'reconciliation', occurredAfter: at(lastCheckSeconds) })
 const life: RoomLifeBounds = { startedAt: at(0), endedAt: at(3600) }
 
 describe('the calculation of on-air periods', () => {
@@ -62,7 +62,7 @@ describe('the calculation of on-air periods', () => {
   })
 
   it('reports a time range for a seat change found by reconciliation, and the exact time once the callback arrives', () => {
-    const events = [seats(10, { 0: 'anna' }), seats(900, { 0: 'ben' }, check(300))]
+    const events = [seats(10, { 0: 'anna' }), seats(900, { 0: 'ben' }, checkMetadata(300))]
     expect(buildOnAirPeriods(life, events)).toMatchObject([
       { account: 'anna', until: null, untilWithin: { after: at(300), by: at(900) }, endedBy: 'reconciliation' },
       { account: 'ben', since: null, sinceWithin: { after: at(300), by: at(900) } },
@@ -71,8 +71,8 @@ describe('the calculation of on-air periods', () => {
   })
 
   it('counts on-air time up to the earliest possible end if the room was destroyed at an unknown time', () => {
-    const superseded = { startedAt: at(0), endedAt: null, endedWithin: { after: at(100), by: at(5000) } }
-    const periods = buildOnAirPeriods(superseded, [seats(10, { 0: 'anna' }), seats(50, { 1: 'ben' }), seats(200, { 2: 'eve' })])!
+    const supersededLife = { startedAt: at(0), endedAt: null, endedWithin: { after: at(100), by: at(5000) } }
+    const periods = buildOnAirPeriods(supersededLife, [seats(10, { 0: 'anna' }), seats(50, { 1: 'ben' }), seats(200, { 2: 'eve' })])!
     expect(sumOnAirTime(periods, start)).toEqual({
       onAir: [
         { account: 'anna', seconds: 90 },

@@ -17,10 +17,10 @@ export const defaultParameters: Record<RequestType, object> = {
   RoomDestructionRequested: {},
 }
 export const statistics = { totalViewers: 7 }
-const life = fact(created('anna', { roomName: 'old', category: [] }), 0)
+const roomCreated = fact(created('anna', { roomName: 'old', category: [] }), 0)
 /** Builds the events of an operation that is requested at 10 s and accepted one second later. */
 export const acceptedOperationEvents = (kind: RequestType, parameters = defaultParameters[kind]): RoomEvent[] => [
-  ...(kind === 'RoomCreationRequested' ? [] : [life]),
+  ...(kind === 'RoomCreationRequested' ? [] : [roomCreated]),
   requested(kind, 'op', parameters, 10_000),
   accepted('op', 11_000, statistics),
 ]
@@ -28,14 +28,15 @@ export const rejectedBy = (vendor: object = { errorCode: 0 }): RoomEvent =>
   recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor, cause: 'accepted-but-not-done' } }, { source: 'command' })
 
 /** Builds a reconciliation event that is attributed to the operation regardless of its result, as earlier releases did. */
-export const recordedCheck = (seen: Fact): RoomEvent =>
-  fact(seen, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
+export const recordedCheck = (observation: Fact): RoomEvent =>
+  fact(observation, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
 export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')
-export const contradicts = (events: readonly RoomEvent[], seen: Fact): boolean => {
+export const contradicts = (events: readonly RoomEvent[], observation: Fact): boolean => {
   const { operations } = foldRoom(events)
-  return isOperationContradicted(foldOperation(events), toObservation(seen), operations)
+  return isOperationContradicted(foldOperation(events), toObservation(observation), operations)
 }
-export const toObservation = (seen: Fact): Observation => buildObservation(seen.type === 'RoomObserved' ? seen.data : {}, 60_000)
+export const toObservation = (observation: Fact): Observation =>
+  buildObservation(observation.type === 'RoomObserved' ? observation.data : {}, 60_000)
 
 export const destroyedWithLastInfo = (lastInfo: object): Fact => ({
   type: 'RoomDestroyed',

@@ -11,7 +11,7 @@ import {
 } from '../src/index.js'
 import { accepted, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, requestedBy, updated } from './fixtures.js'
 
-const operationOf = (events: readonly RoomEvent[]): Operation => foldRoom(events).operations[0]!
+const foldOperation = (events: readonly RoomEvent[]): Operation => foldRoom(events).operations[0]!
 const outcome = (event: Outcome, ms: number): RoomEvent => recorded(event, { source: 'command', recordedAt: at(ms) })
 const rejected = (ms: number, cause?: string): RoomEvent =>
   outcome({ type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100006 }, ...(cause && { cause }) } }, ms)
@@ -30,7 +30,7 @@ const confirmation = { eventId: change.id, source: 'callback', occurredAt: at(30
 
 describe('an operation', () => {
   it('initially contains only the details of the request', () => {
-    expect(operationOf([request])).toEqual({
+    expect(foldOperation([request])).toEqual({
       operationId: 'op',
       roomId: 'r',
       kind: 'change-owner',
@@ -49,12 +49,12 @@ describe('an operation', () => {
     })
   })
 
-  const unclear = { status: 'unresolved', cause: 'timeout', answeredAt: at(20) }
+  const timedOutState = { status: 'unresolved', cause: 'timeout', answeredAt: at(20) }
   const statusCases: [string, readonly RoomEvent[], object][] = [
     ['the vendor accepts', [accepted('op', 20)], { status: 'accepted', vendor: { errorCode: 0 }, answeredAt: at(20), confirmation: null }],
     ['the vendor rejects', [rejected(20)], { status: 'rejected', vendor: { errorCode: 100006 }, cause: null, confirmation: null }],
     ['the ledger rejects with a cause', [rejected(20, 'not-as-requested')], { status: 'rejected', cause: 'not-as-requested' }],
-    ['the call times out', [unresolved(20)], unclear],
+    ['the call times out', [unresolved(20)], timedOutState],
     ['a response arrives after a timeout', [unresolved(20), accepted('op', 25)], { status: 'accepted', cause: null, answeredAt: at(25) }],
     ['the fact arrives after a timeout', [unresolved(20), change], { status: 'confirmed', cause: null, confirmation }],
     ['the fact follows the response', [accepted('op', 20), change], { status: 'confirmed', vendor: { errorCode: 0 }, confirmation }],
@@ -65,8 +65,8 @@ describe('an operation', () => {
     ['a second fact follows', [change, attributedFact(ownerChanged('anna', 'ben'), 50)], { status: 'confirmed', confirmation }],
     ['a fact for another operation arrives', [ownerChanged('anna', 'ben').at(30, { operationId: 'other' })], { status: 'requested' }],
   ]
-  it.each(statusCases)('has the right status when %s', (_, events, expected) => {
-    expect(operationOf([request, ...events])).toMatchObject({ ...expected, revision: expect.any(Number) })
+  it.each(statusCases)('derives its status from the recorded events when %s', (_, events, expected) => {
+    expect(foldOperation([request, ...events])).toMatchObject({ ...expected, revision: expect.any(Number) })
   })
 
   const unclearResponse = { errorCode: 100001, errorInfo: 'internal', requestId: 'r-1' }
@@ -97,7 +97,7 @@ describe('an operation', () => {
     ['the fact follows an unclear response', [unresolved(20, unclearResponse), change], { status: 'confirmed', vendor: unclearResponse }],
   ]
   it.each(responseCases)("keeps the vendor's latest response when %s", (_, events, expected) => {
-    const { status, vendor } = operationOf([request, ...events])
+    const { status, vendor } = foldOperation([request, ...events])
     expect({ status, vendor }).toEqual(expected)
   })
 
@@ -124,7 +124,7 @@ describe('an update of several fields', () => {
   const update = requested('RoomUpdateRequested', 'op', { roomName: 'x', category: [1], notice: 'n' }, 10)
 
   it('stays pending and lists the confirmed fields if only some fields were reported', () => {
-    const operation = operationOf([
+    const operation = foldOperation([
       update,
       accepted('op', 20),
       attributedFact(updated({ roomName: 'x', category: [1], coverUrl: 'u' }), 30),
@@ -133,20 +133,24 @@ describe('an update of several fields', () => {
   })
   it('is confirmed once the last remaining field is reported', () => {
     const last = attributedFact(updated({ notice: 'n' }), 40)
-    expect(operationOf([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), last])).toMatchObject({
+    expect(foldOperation([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), last])).toMatchObject({
       status: 'confirmed',
       confirmation: { eventId: last.id },
     })
   })
   it('is fully confirmed when reconciliation verifies the remaining fields', () => {
     const check = reconciled(observed(true, 'anna', { notice: 'n', roomName: 'later' }), 50)
-    const { status, confirmation: by } = operationOf([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), check])
-    expect([status, by]).toEqual(['confirmed', expect.objectContaining({ eventId: check.id, source: 'reconciliation' })])
-    expect(by).not.toHaveProperty('unverified')
+    const { status, confirmation: actualConfirmation } = foldOperation([
+      update,
+      attributedFact(updated({ roomName: 'x', category: [1] }), 30),
+      check,
+    ])
+    expect([status, actualConfirmation]).toEqual(['confirmed', expect.objectContaining({ eventId: check.id, source: 'reconciliation' })])
+    expect(actualConfirmation).not.toHaveProperty('unverified')
   })
   it('lists fields as unverified when the confirming reconciliation check omits them', () => {
     const check = reconciled(observed(true, 'anna', { roomName: 'x' }), 50)
-    expect(operationOf([update, check])).toMatchObject({ status: 'confirmed', confirmation: { unverified: ['category', 'notice'] } })
+    expect(foldOperation([update, check])).toMatchObject({ status: 'confirmed', confirmation: { unverified: ['category', 'notice'] } })
   })
 })
 
@@ -155,21 +159,21 @@ describe('confirming create and destroy commands', () => {
     const create = requested('RoomCreationRequested', 'op', { owner: 'anna', roomName: 'x', seatTemplate: 's', category: [1] }, 10)
     const drift = reconciled(updated({ roomName: 'x' }), 50)
     const check = reconciled(observed(true, 'anna', { roomName: 'x' }), 50)
-    expect(operationOf([create, drift])).toMatchObject({ status: 'requested', confirmation: null })
-    expect(operationOf([create, drift, check])).toMatchObject({
+    expect(foldOperation([create, drift])).toMatchObject({ status: 'requested', confirmation: null })
+    expect(foldOperation([create, drift, check])).toMatchObject({
       status: 'confirmed',
       confirmation: { eventId: check.id, unverified: ['category'] },
     })
   })
   it('fully confirms a create command even if the callback omits requested fields', () => {
     const create = requested('RoomCreationRequested', 'op', { owner: 'anna', roomName: 'x' }, 10)
-    const operation = operationOf([create, attributedFact(created('anna'), 20)])
+    const operation = foldOperation([create, attributedFact(created('anna'), 20)])
     expect(operation.status).toBe('confirmed')
     expect(operation.confirmation).not.toHaveProperty('unverified')
   })
   it('confirms a destroy command when reconciliation finds no room', () => {
     const destroy = requested('RoomDestructionRequested', 'op', {}, 10)
-    expect(operationOf([destroy, reconciled(observed(false), 50)])).toMatchObject({ status: 'confirmed', seen: ['destroyed'] })
+    expect(foldOperation([destroy, reconciled(observed(false), 50)])).toMatchObject({ status: 'confirmed', seen: ['destroyed'] })
   })
 })
 
@@ -177,7 +181,7 @@ describe('the statistics of a broadcast', () => {
   const statistics = { totalViewers: 7 }
   const destroy = requested('RoomDestructionRequested', 'op', {}, 10)
   const acceptance = outcome({ type: 'RequestAccepted', data: { operationId: 'op', vendor: {}, statistics } }, 20)
-  const end = attributedFact(destroyed(), 30)
+  const destroyCallback = attributedFact(destroyed(), 30)
   const getStatistics = (events: readonly RoomEvent[]) => {
     const { life, operations } = foldRoom(events)
     return getLifeStatistics(life!, operations)
@@ -191,20 +195,20 @@ describe('the statistics of a broadcast', () => {
     })
   })
   it.each([
-    ['before', [acceptance, end]],
-    ['after', [end, acceptance]],
+    ['before', [acceptance, destroyCallback]],
+    ['after', [destroyCallback, acceptance]],
   ])("come from the destroy command's response if the callback has none (response arrives %s the callback)", (_, events) => {
     expect(getStatistics([created('anna').at(0), destroy, ...events])).toEqual({ statistics, statisticsSource: 'command' })
   })
   it('are absent if someone else destroyed the room, or if the room ID has since been reused', () => {
-    const nothing = { statistics: null, statisticsSource: null }
-    expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(nothing)
-    expect(getStatistics([created('anna').at(0), destroy, acceptance, end, created('anna').at(40)])).toEqual(nothing)
+    const noStatistics = { statistics: null, statisticsSource: null }
+    expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(noStatistics)
+    expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyCallback, created('anna').at(40)])).toEqual(noStatistics)
   })
   it('are added when the destroy callback arrives, even if reconciliation has already marked the room as destroyed', () => {
-    const found = reconciled(destroyed(null), 30)
+    const reconciledDestroy = reconciled(destroyed(null), 30)
     const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
-    const events = [created('anna').at(0), found, callback]
+    const events = [created('anna').at(0), reconciledDestroy, callback]
     expect(foldRoom(events).life).toMatchObject({ destroyCause: 'DestroyBySystem', destroyedAt: at(30) })
     expect(getStatistics(events)).toEqual({ statistics, statisticsSource: 'callback' })
   })

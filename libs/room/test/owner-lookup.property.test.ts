@@ -14,11 +14,11 @@ it('returns an owner that matches the evidence, even if up to three owner-change
         const result = findOwnerAt(history.ledger.facts, { at: at(ms) })
         const owner = getTrueOwnerAt(history, ms)
         resultKinds.add(result.is)
-        const claims =
+        const mustMatchTruth =
           result.is === 'owned'
             ? hasEvidenceOfOwner(history, ms, true)
             : result.is === 'destroyed' && (owner === null || hasEvidenceOfOwner(history, ms, false))
-        expect([ms, claims ? ('owner' in result ? result.owner : null) : owner]).toEqual([ms, owner])
+        expect([ms, mustMatchTruth ? ('owner' in result ? result.owner : null) : owner]).toEqual([ms, owner])
       }
     }),
     { numRuns: casesOf(2000) },

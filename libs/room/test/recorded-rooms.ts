@@ -25,27 +25,27 @@ export const recordedRooms = fc
     by: fc.array(fc.tuple(actors, fc.option(operation, { freq: 3, nil: undefined }), fc.nat(90_000)), { minLength: 20, maxLength: 20 }),
     places: fc.array(fc.nat(20), { minLength: 6, maxLength: 6 }),
   })
-  .map(({ facts, calls: drawn, isInOrder, by, places }): readonly RoomEvent[] => {
+  .map(({ facts, calls: generatedCalls, isInOrder, by, places }): readonly RoomEvent[] => {
     const ordered = isInOrder ? facts.toSorted((a, b) => (a.metadata.occurredAt < b.metadata.occurredAt ? -1 : 1)) : facts
     const events: RoomEvent[] = ordered.map((fact, index) => {
       const [actor, operationId, delayMs] = by[index]!
       // Timestamps after the year 9999 do not compare correctly as strings, so recording times are capped.
-      const since = Math.min(latestMs, Math.max(0, Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))) + delayMs)
-      const recordedAt = isInOrder ? at(since) : fact.metadata.recordedAt
+      const recordedMs = Math.min(latestMs, Math.max(0, Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))) + delayMs)
+      const recordedAt = isInOrder ? at(recordedMs) : fact.metadata.recordedAt
       return { ...fact, metadata: { ...fact.metadata, recordedAt, actor, ...(operationId && { operationId }) } }
     })
-    const asked = new Set<string>()
-    for (const [index, [operationId, actor, kind]] of drawn.entries()) {
-      const place = Math.min(places[index]!, events.length)
-      const occurredAt = events[place]?.metadata.recordedAt ?? at(200_000)
+    const requestedIds = new Set<string>()
+    for (const [index, [operationId, actor, kind]] of generatedCalls.entries()) {
+      const position = Math.min(places[index]!, events.length)
+      const occurredAt = events[position]?.metadata.recordedAt ?? at(200_000)
       const metadata = { source: 'command', timeSource: 'received', occurredAt, recordedAt: occurredAt, actor } as const
       const vendor = { errorCode: 0 }
       const data = { operationId, roomId: 'r', parameters: { newOwner: 'ben' }, requestedBy: { kind: 'apiKey', id: actor.id } } as const
-      if (kind === 'asked' && asked.has(operationId)) {
+      if (kind === 'asked' && requestedIds.has(operationId)) {
         continue
       }
       if (kind === 'asked') {
-        asked.add(operationId)
+        requestedIds.add(operationId)
       }
       const event =
         kind === 'asked'
@@ -56,33 +56,33 @@ export const recordedRooms = fc
                 { type: 'RequestRejected', data: { operationId, vendor, ...(kind === 'not-done' && { cause: 'accepted-but-not-done' }) } },
                 metadata,
               )
-      events.splice(place, 0, event)
+      events.splice(position, 0, event)
     }
     // A fact can refer to an operation only after that operation's request was recorded.
-    const requested = (operationId: string | undefined, before: number): boolean =>
-      events.slice(0, before).some(({ type, data }) => type === 'OwnerChangeRequested' && data.operationId === operationId)
+    const wasRequested = (operationId: string | undefined, revision: number): boolean =>
+      events.slice(0, revision).some(({ type, data }) => type === 'OwnerChangeRequested' && data.operationId === operationId)
     return events.map((event, revision) => {
       const { operationId, ...metadata } = event.metadata
-      return { ...event, revision, metadata: requested(operationId, revision) ? event.metadata : metadata }
+      return { ...event, revision, metadata: wasRequested(operationId, revision) ? event.metadata : metadata }
     })
   })
 
 /** Shifts a room's events by several hours and gives them new event and operation IDs. */
-const shiftEvents = (events: readonly RoomEvent[], part: number, from: number): readonly RoomEvent[] => {
-  const shifted = (time: string): string => (time > '2100' ? time : new Date(Date.parse(time) + part * 10_000_000).toISOString())
+const shiftEvents = (events: readonly RoomEvent[], burstIndex: number, firstRevision: number): readonly RoomEvent[] => {
+  const shiftTime = (time: string): string => (time > '2100' ? time : new Date(Date.parse(time) + burstIndex * 10_000_000).toISOString())
   return events.map((event) => {
     const { occurredAt, recordedAt, operationId, ...metadata } = event.metadata
-    const data = 'operationId' in event.data ? { ...event.data, operationId: `${event.data.operationId}-${part}` } : event.data
+    const data = 'operationId' in event.data ? { ...event.data, operationId: `${event.data.operationId}-${burstIndex}` } : event.data
     return {
       ...event,
-      id: `${event.id}-${part}`,
-      revision: event.revision + from,
+      id: `${event.id}-${burstIndex}`,
+      revision: event.revision + firstRevision,
       data,
       metadata: {
         ...metadata,
-        occurredAt: shifted(occurredAt),
-        recordedAt: shifted(recordedAt),
-        ...(operationId !== undefined && { operationId: `${operationId}-${part}` }),
+        occurredAt: shiftTime(occurredAt),
+        recordedAt: shiftTime(recordedAt),
+        ...(operationId !== undefined && { operationId: `${operationId}-${burstIndex}` }),
       },
     } as RoomEvent
   })
@@ -107,8 +107,8 @@ const withCheckTimes = (event: RoomEvent, index: number, events: readonly RoomEv
   if (source !== 'reconciliation') {
     return event
   }
-  const before = events.slice(0, index).map(({ metadata }) => Date.parse(withPlausibleTime(metadata).occurredAt))
-  const last = Math.max(0, ...before.filter((time) => time <= Date.parse(recordedAt)))
+  const earlierTimes = events.slice(0, index).map(({ metadata }) => Date.parse(withPlausibleTime(metadata).occurredAt))
+  const last = Math.max(0, ...earlierTimes.filter((time) => time <= Date.parse(recordedAt)))
   return { ...event, metadata: { ...event.metadata, occurredAt: recordedAt, occurredAfter: new Date(last + 1).toISOString() } }
 }
 
@@ -118,15 +118,17 @@ const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly R
     return true
   }
   const { operationId } = data as { readonly operationId?: string }
-  const before = events.slice(0, index).filter((event) => 'operationId' in event.data && event.data.operationId === operationId)
-  return before.some((event) => event.type === 'OwnerChangeRequested') && !before.some((event) => event.type === 'RequestRejected')
+  const earlierEvents = events.slice(0, index).filter((event) => 'operationId' in event.data && event.data.operationId === operationId)
+  return (
+    earlierEvents.some((event) => event.type === 'OwnerChangeRequested') && !earlierEvents.some((event) => event.type === 'RequestRejected')
+  )
 }
 
 /** Generates a room with up to five bursts of activity, hours apart. */
 export const longRooms: fc.Arbitrary<readonly RoomEvent[]> = fc
   .array(recordedRooms, { minLength: 1, maxLength: 5 })
-  .map((parts) =>
-    parts.reduce<readonly RoomEvent[]>((before, events, part) => [...before, ...shiftEvents(events, part, before.length)], []),
+  .map((bursts) =>
+    bursts.reduce<readonly RoomEvent[]>((before, events, burstIndex) => [...before, ...shiftEvents(events, burstIndex, before.length)], []),
   )
   .map((events) =>
     withMonotonicRecordingTimes(events.filter(isPossible).map((event, revision) => ({ ...event, revision }))).map(withCheckTimes),

@@ -12,10 +12,10 @@ import { append, at, created, destroyed, buildObservation, ownerChanged } from '
 
 const previousCheck = { observedAt: at(50_000), fields: ['owner', 'roomName'] }
 const createRoom = (): RoomState => foldRoom([created('ann', { roomName: 'First', notice: 'Hello' }).at(0)])
-const check = (room: RoomState, response: Parameters<typeof buildObservation>[0]): RoomState =>
+const runCheck = (room: RoomState, response: Parameters<typeof buildObservation>[0]): RoomState =>
   append(room, decideObservation(room, buildObservation({ ...response, previousCheck }, 60_000)), 60_000)
-const lowerBoundOf = ({ facts: sorted }: RoomState, type: string): string | undefined =>
-  sorted.findLast((fact) => fact.type === type)?.metadata.occurredAfter
+const getLowerBound = ({ facts }: RoomState, type: string): string | undefined =>
+  facts.findLast((fact) => fact.type === type)?.metadata.occurredAfter
 
 describe('a change that happened between two reconciliation checks', () => {
   it.each([
@@ -23,27 +23,27 @@ describe('a change that happened between two reconciliation checks', () => {
     ['OwnerChanged', { owner: 'ben' }],
     ['RoomUpdated', { info: { roomName: 'Second' } }],
   ])('uses the time of the first check as the earliest possible time of the %s event', (type, response) => {
-    expect(lowerBoundOf(check(createRoom(), response), type)).toBe(at(50_000))
+    expect(getLowerBound(runCheck(createRoom(), response), type)).toBe(at(50_000))
   })
 
   it('does not use the first check as a time bound if its response omitted the field', () => {
-    expect(lowerBoundOf(check(createRoom(), { info: { notice: 'Bye' } }), 'RoomUpdated')).toBe(at(0))
+    expect(getLowerBound(runCheck(createRoom(), { info: { notice: 'Bye' } }), 'RoomUpdated')).toBe(at(0))
   })
 
   it('does not use the first check as a time bound if the old value was recorded after that check', () => {
     const room = evolveRoom(createRoom(), [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(55_000) })])
-    expect(lowerBoundOf(check(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
+    expect(getLowerBound(runCheck(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
   })
 
   it('does not use the first check as a time bound if the callback for the old owner arrived after that check', () => {
-    const found = check(createRoom(), { owner: 'ben' })
-    const { facts: sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
-    expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
+    const checkedRoom = runCheck(createRoom(), { owner: 'ben' })
+    const { facts } = evolveRoom(checkedRoom, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
+    expect(readOwnerTrail(facts.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
   it('is matched to its late callback even if clock skew dates the callback before the first check', () => {
-    const found = check(createRoom(), { exists: false })
-    expect(findUnreportedChanges(found)).toHaveLength(1)
-    expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])
+    const checkedRoom = runCheck(createRoom(), { exists: false })
+    expect(findUnreportedChanges(checkedRoom)).toHaveLength(1)
+    expect(findUnreportedChanges(evolveRoom(checkedRoom, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])
   })
 })

@@ -3,13 +3,13 @@ import { currentSchemaVersion, toRoomEvent } from '../src/index.js'
 import { created } from './fixtures.js'
 
 describe('toRoomEvent', () => {
-  const stored = (schema: number) => created('anna').at(0, { schema }, { id: 'e-9' })
+  const buildStoredEvent = (schema: number) => created('anna').at(0, { schema }, { id: 'e-9' })
   it('does not change an event that already has the current schema version', () => {
-    const event = stored(currentSchemaVersion)
+    const event = buildStoredEvent(currentSchemaVersion)
     expect(toRoomEvent(event)).toEqual(event)
   })
   it('rejects a newer schema version and tells the user to upgrade', () => {
-    const newer = stored(currentSchemaVersion + 1)
+    const newer = buildStoredEvent(currentSchemaVersion + 1)
     expect(() => toRoomEvent(newer)).toThrow(`Event e-9 has schema version ${currentSchemaVersion + 1}`)
     expect(() => toRoomEvent(newer)).toThrow('Upgrade Room Ledger')
   })

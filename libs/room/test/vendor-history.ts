@@ -11,18 +11,18 @@ export interface VendorHistory {
   readonly end: number
 }
 
-type Fate = 'arrives' | 'late' | 'twice' | 'lost'
-const fate = fc.constantFrom<Fate>('arrives', 'arrives', 'arrives', 'late', 'twice', 'lost')
+type Delivery = 'arrives' | 'late' | 'twice' | 'lost'
+const delivery = fc.constantFrom<Delivery>('arrives', 'arrives', 'arrives', 'late', 'twice', 'lost')
 const action = fc.constantFrom('give', 'give', 'give', 'rename', 'rename', 'destroy', 'check')
 /** In addition to individually lost callbacks, an outage loses up to three in a row. */
-const steps = fc.array(fc.tuple(action, fate, fc.nat(12), fc.integer({ min: 1, max: 400 })), { minLength: 2, maxLength: 16 })
+const steps = fc.array(fc.tuple(action, delivery, fc.nat(12), fc.integer({ min: 1, max: 400 })), { minLength: 2, maxLength: 16 })
 
 /** Simulates a vendor whose callbacks may be lost, late, or duplicated, with occasional checks. Each owner is a new account. */
-export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) => {
+export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((generatedSteps) => {
   const truth: { ms: number; owner: string | null }[] = []
-  const late: { fact: Fact; ms: number; id: string; due: number }[] = []
+  const lateCallbacks: { fact: Fact; ms: number; id: string; due: number }[] = []
   let ledger = foldRoom([])
-  let [now, accounts, outage, name] = [0, 0, 0, 'First']
+  let [now, accountCount, remainingLosses, roomName] = [0, 0, 0, 'First']
   const roomId = 'r'
   const deliverCallback = (fact: Fact, ms: number, id: string): void => {
     const incoming = { id, fact, occurredAt: at(ms), timeSource: 'eventTime', source: 'callback', ours: false } as const
@@ -30,52 +30,52 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
   }
   const runCheck = (): void => {
     const owner = truth.at(-1)?.owner ?? null
-    const response = owner === null ? { exists: false } : { exists: true, owner, info: { roomName: name } }
+    const response = owner === null ? { exists: false } : { exists: true, owner, info: { roomName } }
     now += 1
     ledger = append(ledger, decideObservation(ledger, buildObservation(response, now)), now)
     now += 1
   }
-  for (const [index, [kind, drawnFate, length, ms]] of drawn.entries()) {
+  for (const [index, [kind, deliveryKind, outageLength, ms]] of generatedSteps.entries()) {
     now += ms
-    for (const callback of late.filter(({ due }) => due <= index)) {
+    for (const callback of lateCallbacks.filter(({ due }) => due <= index)) {
       deliverCallback(callback.fact, callback.ms, callback.id)
-      late.splice(late.indexOf(callback), 1)
+      lateCallbacks.splice(lateCallbacks.indexOf(callback), 1)
     }
     if (kind === 'check') {
       runCheck()
       continue
     }
-    const before = truth.at(-1)?.owner ?? null
+    const previousOwner = truth.at(-1)?.owner ?? null
     let fact: Fact
-    if (before === null || kind === 'give') {
-      const to = `account-${(accounts += 1)}`
+    if (previousOwner === null || kind === 'give') {
+      const to = `account-${(accountCount += 1)}`
       truth.push({ ms: now, owner: to })
       fact =
-        before === null
-          ? { type: 'RoomCreated', data: { roomId, owner: to, info: { roomName: name } } }
-          : { type: 'OwnerChanged', data: { roomId, from: before, to } }
+        previousOwner === null
+          ? { type: 'RoomCreated', data: { roomId, owner: to, info: { roomName } } }
+          : { type: 'OwnerChanged', data: { roomId, from: previousOwner, to } }
     } else if (kind === 'rename') {
-      name = `Name ${index}`
-      fact = { type: 'RoomUpdated', data: { roomId, info: { roomName: name } } }
+      roomName = `Name ${index}`
+      fact = { type: 'RoomUpdated', data: { roomId, info: { roomName } } }
     } else {
       truth.push({ ms: now, owner: null })
-      fact = { type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByUser', lastInfo: { owner: before, roomName: name } } }
+      fact = { type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByUser', lastInfo: { owner: previousOwner, roomName } } }
     }
-    if (outage === 0 && length <= 3) {
-      outage = length
+    if (remainingLosses === 0 && outageLength <= 3) {
+      remainingLosses = outageLength
     }
-    const isLost = drawnFate === 'lost' || outage > 0
-    outage = Math.max(0, outage - 1)
+    const isLost = deliveryKind === 'lost' || remainingLosses > 0
+    remainingLosses = Math.max(0, remainingLosses - 1)
     const id = `callback-${String(index).padStart(2, '0')}`
     if (isLost) {
       continue
     }
-    if (drawnFate === 'late') {
-      late.push({ fact, ms: now, id, due: index + 3 })
+    if (deliveryKind === 'late') {
+      lateCallbacks.push({ fact, ms: now, id, due: index + 3 })
     } else {
       deliverCallback(fact, now, id)
     }
-    if (drawnFate === 'twice') {
+    if (deliveryKind === 'twice') {
       deliverCallback(fact, now, id)
     }
   }
@@ -93,10 +93,10 @@ export const getTrueOwnerAt = ({ truth }: VendorHistory, ms: number): string | n
  * the owner. Without such an event, the ledger cannot detect a lost owner change or an entirely lost broadcast.
  */
 export const hasEvidenceOfOwner = ({ truth, ledger }: VendorHistory, ms: number, isOwnerNamed: boolean): boolean => {
-  const gone = truth.find((change) => change.ms > ms && change.owner === null)?.ms ?? Infinity
+  const destroyedMs = truth.find((change) => change.ms > ms && change.owner === null)?.ms ?? Infinity
   return ledger.facts.some((fact) => {
     const time = Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))
-    return time > ms && time <= gone && (!isOwnerNamed || getReportedOwners(fact).to !== undefined)
+    return time > ms && time <= destroyedMs && (!isOwnerNamed || getReportedOwners(fact).to !== undefined)
   })
 }
 

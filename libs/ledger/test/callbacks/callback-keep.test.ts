@@ -5,20 +5,20 @@ import { createTestReceiver } from './receiver.js'
 const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberStateChanged']
 
 describe('LIVE_CALLBACK_KEEP', () => {
-  it.each(names.flatMap((setting) => names.map((sent) => [setting, sent] as const)))(
+  it.each(names.flatMap((setting) => names.map((bodyCommand) => [setting, bodyCommand] as const)))(
     'stores a repeated callback only once, under its canonical command name (setting: %s, callback: %s)',
-    async (setting, sent) => {
+    async (setting, bodyCommand) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
-      const body = JSON.stringify({ CallbackCommand: sent, RoomId: 'r', EventType: 'Online', EventCause: 'Enter', EventTime: 1 })
+      const body = JSON.stringify({ CallbackCommand: bodyCommand, RoomId: 'r', EventType: 'Online', EventCause: 'Enter', EventTime: 1 })
       for (let i = 0; i < 2; i += 1) {
-        expect(await receive({ command: sent, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
+        expect(await receive({ command: bodyCommand, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
       }
-      const kept = []
+      const streams = []
       for await (const { stream } of store.readAll({ prefixes: ['callbackKept-'] })) {
-        kept.push(stream)
+        streams.push(stream)
       }
-      expect(kept).toEqual(['callbackKept-Live.CallbackAfterMemberStateChanged'])
+      expect(streams).toEqual(['callbackKept-Live.CallbackAfterMemberStateChanged'])
     },
   )
 
@@ -44,8 +44,12 @@ describe('LIVE_CALLBACK_KEEP', () => {
     async (command) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [command] })
-      const send = (named: string) =>
-        receive({ command: named, body: JSON.stringify({ CallbackCommand: named, EventGroupId: 3 }), receivedFrom: '127.0.0.1' })
+      const send = (commandName: string) =>
+        receive({
+          command: commandName,
+          body: JSON.stringify({ CallbackCommand: commandName, EventGroupId: 3 }),
+          receivedFrom: '127.0.0.1',
+        })
       expect(await send(command)).toEqual({ kind: 'kept' })
       expect(await send(`${command}2`)).toMatchObject({ kind: 'quarantined' })
       const streams = []

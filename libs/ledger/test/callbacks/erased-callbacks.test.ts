@@ -8,11 +8,11 @@ import { createErasedCallbackFinder } from '../../src/callbacks/erased-callbacks
 const now = '2026-03-26T18:00:00.000Z'
 const command = 'Live.CallbackAfterCreateRoom'
 const eventTime = 1774546156000
-const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'administrator', isPlausible: () => true })
+const readCallback = createCallbackReader({ sdkAppId: 1, adminAccount: 'administrator', isPlausible: () => true })
 
 const parseCreate = (RoomId: string, EventTime: number) => {
   const body = JSON.stringify({ CallbackCommand: command, RoomInfo: { RoomId, Owner_Account: 'ann' }, EventTime })
-  return read({ command, receivedFrom: 'import', body }, now)
+  return readCallback({ command, receivedFrom: 'import', body }, now)
 }
 
 it('recognizes an erased callback even if it was stored in the quarantine', async () => {

@@ -7,11 +7,11 @@ const unixMs = Date.parse(receivedAt)
 const body =
   '{"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"Größe \\"1\\"","CurrentOwner_Account":144115216631667826,"EventTime":1772359200000}'
 const query = 'SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterChangeOwner&contenttype=json&ClientIP=192.0.2.7&OptPlatform=RESTAPI'
-const ofQuery = { command: 'Live.CallbackAfterChangeOwner', clientIp: '192.0.2.7', optPlatform: 'RESTAPI' }
-const toSecond = { receivedAt: '2026-03-01T10:00:00.000Z' }
+const queryFields = { command: 'Live.CallbackAfterChangeOwner', clientIp: '192.0.2.7', optPlatform: 'RESTAPI' }
+const wholeSecondReceipt = { receivedAt: '2026-03-01T10:00:00.000Z' }
 const json = JSON.stringify
 /** Escapes a variable as nginx does in a log without `escape=json` (ngx_http_log_escape). */
-const escaped = (text: string): string =>
+const escapeLikeNginx = (text: string): string =>
   [...Buffer.from(text)]
     .map((byte) =>
       byte < 32 || byte > 126 || byte === 34 || byte === 92
@@ -24,16 +24,28 @@ const nginx = { time_iso8601: '2026-03-01T10:00:00+00:00', remote_addr: '203.0.1
 describe('parseImportLine', () => {
   it.each<[string, string, object]>([
     ['a bare callback', body, {}],
-    ['nginx', json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: body }), { ...ofQuery, ...toSecond }],
-    ['nginx with a request line', json({ msec: '1772359200.310', request: `POST /c?${query} HTTP/1.1`, body }), { ...ofQuery, receivedAt }],
-    ['nginx with $args', json({ time_local: '01/Mar/2026:18:00:00 +0800', args: query, request_body: body }), { ...ofQuery, ...toSecond }],
-    ['nginx without a query', json({ ...nginx, request_time: '0.004', request_body: body }), { clientIp: '203.0.113.7', ...toSecond }],
-    ['nginx without escape=json', `{"time":"${nginx.time_iso8601}","request_body":"${escaped(body)}"}`, toSecond],
+    ['nginx', json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: body }), { ...queryFields, ...wholeSecondReceipt }],
+    [
+      'nginx with a request line',
+      json({ msec: '1772359200.310', request: `POST /c?${query} HTTP/1.1`, body }),
+      { ...queryFields, receivedAt },
+    ],
+    [
+      'nginx with $args',
+      json({ time_local: '01/Mar/2026:18:00:00 +0800', args: query, request_body: body }),
+      { ...queryFields, ...wholeSecondReceipt },
+    ],
+    [
+      'nginx without a query',
+      json({ ...nginx, request_time: '0.004', request_body: body }),
+      { clientIp: '203.0.113.7', ...wholeSecondReceipt },
+    ],
+    ['nginx without escape=json', `{"time":"${nginx.time_iso8601}","request_body":"${escapeLikeNginx(body)}"}`, wholeSecondReceipt],
     ['Docker json-file', json({ log: `${body}\n`, stream: 'stdout', time: '2026-03-01T10:00:00.310123456Z' }), { receivedAt }],
     [
       'nginx in a container',
       json({ log: `${json({ ...nginx, request_body: body })}\n`, time: receivedAt }),
-      { clientIp: '203.0.113.7', ...toSecond },
+      { clientIp: '203.0.113.7', ...wholeSecondReceipt },
     ],
     ['containerd', `2026-03-01T18:00:00.310123456+08:00 stdout F ${body}`, { receivedAt }],
     ['Fluent Bit, as text', json({ date: 1772359200.31, log: body }), { receivedAt }],
@@ -45,26 +57,43 @@ describe('parseImportLine', () => {
     ['CloudWatch Logs Insights as CSV', `2026-03-01 10:00:00.310,"${body.replaceAll('"', '""')}",api/stream`, { receivedAt }],
     ['CloudWatch, exported to S3', `${receivedAt} ${body}`, { receivedAt }],
     ['journald', json({ __REALTIME_TIMESTAMP: `${unixMs}123`, MESSAGE: body }), { receivedAt }],
-  ])('extracts the callback and its request details from the log format: %s', (_what, line, more) => {
-    const { command, clientIp, optPlatform, receivedAt: at, ...read } = parseImportLine(line, now) as unknown as Record<string, unknown>
-    expect(read).toEqual({ receivedFrom: 'import', body })
-    const found = { command, clientIp, optPlatform, receivedAt: at }
-    expect(found).toEqual({ command: ofQuery.command, clientIp: undefined, optPlatform: undefined, receivedAt: undefined, ...more })
+  ])('extracts the callback and its request details from the log format: %s', (_label, line, expectedFields) => {
+    const {
+      command,
+      clientIp,
+      optPlatform,
+      receivedAt: at,
+      ...otherFields
+    } = parseImportLine(line, now) as unknown as Record<string, unknown>
+    expect(otherFields).toEqual({ receivedFrom: 'import', body })
+    const requestDetails = { command, clientIp, optPlatform, receivedAt: at }
+    expect(requestDetails).toEqual({
+      command: queryFields.command,
+      clientIp: undefined,
+      optPlatform: undefined,
+      receivedAt: undefined,
+      ...expectedFields,
+    })
   })
 
   it('preserves the fields of a line that is already in the import format', () => {
-    expect(parseImportLine(json({ body, receivedAt, ...ofQuery }), now)).toEqual({ receivedFrom: 'import', body, receivedAt, ...ofQuery })
+    expect(parseImportLine(json({ body, receivedAt, ...queryFields }), now)).toEqual({
+      receivedFrom: 'import',
+      body,
+      receivedAt,
+      ...queryFields,
+    })
   })
 
   it('prefers the command in the body over the command in the URL', () => {
     const line = json({ ...nginx, request_uri: `/?${query.replace('ChangeOwner', 'CreateRoom')}`, request_body: body })
-    expect(parseImportLine(line, now)).toMatchObject({ body, ...ofQuery })
+    expect(parseImportLine(line, now)).toMatchObject({ body, ...queryFields })
   })
 
   it('uses the command in the URL if the body has none', () => {
-    const bare = '{"RoomId":"r","CurrentOwner_Account":"ben"}'
-    const line = json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: bare })
-    expect(parseImportLine(line, now)).toMatchObject({ body: bare, ...ofQuery })
+    const bodyWithoutCommand = '{"RoomId":"r","CurrentOwner_Account":"ben"}'
+    const line = json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: bodyWithoutCommand })
+    expect(parseImportLine(line, now)).toMatchObject({ body: bodyWithoutCommand, ...queryFields })
   })
 
   it.each([
@@ -73,13 +102,13 @@ describe('parseImportLine', () => {
     ['a log without a callback', json({ log: 'started {}', time: receivedAt }), /contains no callback/],
     ['plain text', 'started', /not JSON/],
     ['a partial callback from a long line that Docker split', json({ log: body.slice(0, 40), time: receivedAt }), /contains no callback/],
-  ])('rejects %s', (_what, line, why) => {
-    expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
+  ])('rejects %s', (_label, line, expectedMessage) => {
+    expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(expectedMessage) })
   })
 
   it('searches for a callback at most six levels deep in nested JSON', () => {
-    const within = (records: number): string => (records === 0 ? body : `{"record":${within(records - 1)}}`)
-    expect(parseImportLine(within(6), now)).toMatchObject({ body })
-    expect(parseImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/contains no callback/) })
+    const nestBody = (depth: number): string => (depth === 0 ? body : `{"record":${nestBody(depth - 1)}}`)
+    expect(parseImportLine(nestBody(6), now)).toMatchObject({ body })
+    expect(parseImportLine(nestBody(7), now)).toEqual({ why: expect.stringMatching(/contains no callback/) })
   })
 })

@@ -10,49 +10,59 @@ const setUp = () => {
   const { ledger, receive } = createTestReceiver(store)
   const quarantine = createQuarantine(store, receive, () => today)
   const send = (command: string | undefined, body: string) => receive({ command, body, receivedFrom: '127.0.0.1' })
-  const listed = async () => {
+  const listQuarantine = async () => {
     const page = await quarantine.list(50)
     if (isRefusal(page)) {
       throw new Error(page.refused)
     }
     return page
   }
-  return { store, ledger, quarantine, send, listed }
+  return { store, ledger, quarantine, send, listed: listQuarantine }
 }
 
 describe('replaying a quarantined callback', () => {
   const command = 'Live.CallbackAfterUpdateRoomInfo'
   const eventId = '0f0e7c68-5f5e-5a0e-9b55-0d8a7a0a7a01'
   /** Stores a callback in the quarantine, as an older version that did not recognize it would have. */
-  const seedQuarantine = async (store: ReturnType<typeof setUp>['store'], body: string, named = command, receivedFrom = '127.0.0.1') => {
-    const callback = { command: named, receivedFrom, bodySha256: 'not looked at', body }
+  const seedQuarantine = async (
+    store: ReturnType<typeof setUp>['store'],
+    body: string,
+    commandName = command,
+    receivedFrom = '127.0.0.1',
+  ) => {
+    const callback = { command: commandName, receivedFrom, bodySha256: 'not looked at', body }
     const metadata = { schema: 1, occurredAt: yesterday, recordedAt: yesterday, callback }
     await store.append(
-      `callbackQuarantine-${named}`,
-      [{ id: eventId, type: 'CallbackQuarantined', data: { command: named, why: 'x' }, metadata }],
+      `callbackQuarantine-${commandName}`,
+      [{ id: eventId, type: 'CallbackQuarantined', data: { command: commandName, why: 'x' }, metadata }],
       'any',
     )
   }
-  const update = (info: object, more: object = {}) =>
-    JSON.stringify({ CallbackCommand: command, Operator_Account: 'anna', RoomInfo: { RoomId: 'late', RoomName: 'Late', ...info }, ...more })
+  const buildUpdateBody = (info: object, overrides: object = {}) =>
+    JSON.stringify({
+      CallbackCommand: command,
+      Operator_Account: 'anna',
+      RoomInfo: { RoomId: 'late', RoomName: 'Late', ...info },
+      ...overrides,
+    })
 
   it('uses the original receipt time for a callback that has no timestamp', async () => {
     const { store, ledger, quarantine } = setUp()
-    await seedQuarantine(store, update({}))
+    await seedQuarantine(store, buildUpdateBody({}))
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'recorded' })
     const { life } = await ledger.load('late')
     expect(life).toMatchObject({ info: { roomName: 'Late' }, updatedAt: yesterday })
   })
 
   it.each([
-    ['TakeSeatMode: 1', update({ TakeSeatMode: 1 })],
-    ['IsMessageDisabled: "false"', update({ IsMessageDisabled: 'false' })],
-    ['Category: 1', update({ Category: 1 })],
-    ['MaxMemberCount: "300"', update({ MaxMemberCount: '300' })],
-    ['a timestamp that is a string', update({}, { EventTime: String(Date.parse(yesterday)) })],
-    ['a timestamp of 0', update({}, { EventTime: 0 })],
-    ['a numeric command', update({}, { CallbackCommand: 7 })],
-  ])('stores the callback exactly once if it was quarantined because of %s', async (_what, body) => {
+    ['TakeSeatMode: 1', buildUpdateBody({ TakeSeatMode: 1 })],
+    ['IsMessageDisabled: "false"', buildUpdateBody({ IsMessageDisabled: 'false' })],
+    ['Category: 1', buildUpdateBody({ Category: 1 })],
+    ['MaxMemberCount: "300"', buildUpdateBody({ MaxMemberCount: '300' })],
+    ['a timestamp that is a string', buildUpdateBody({}, { EventTime: String(Date.parse(yesterday)) })],
+    ['a timestamp of 0', buildUpdateBody({}, { EventTime: 0 })],
+    ['a numeric command', buildUpdateBody({}, { CallbackCommand: 7 })],
+  ])('stores the callback exactly once if it was quarantined because of %s', async (_label, body) => {
     const { store, ledger, quarantine } = setUp()
     await seedQuarantine(store, body)
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'recorded' })
@@ -64,9 +74,9 @@ describe('replaying a quarantined callback', () => {
     ['9999', '9999-12-31T23:59:59.999Z', '9999-12-31T23:59:59.999Z'],
     ['in the past, but an hour after its receipt', Date.parse(yesterday) + 3_600_000, '2026-03-26T18:29:16.000Z'],
     ['1970', 1, '1970-01-01T00:00:01.000Z'],
-  ])('falls back to the original receipt time if the timestamp is implausible (%s)', async (_what, EventTime, claimedAt) => {
+  ])('falls back to the original receipt time if the timestamp is implausible (%s)', async (_label, EventTime, claimedAt) => {
     const { store, ledger, quarantine } = setUp()
-    await seedQuarantine(store, update({}, { EventTime }))
+    await seedQuarantine(store, buildUpdateBody({}, { EventTime }))
     await quarantine.replay(eventId, 'operator')
     const [fact] = (await ledger.load('late')).facts
     expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
@@ -74,7 +84,7 @@ describe('replaying a quarantined callback', () => {
 
   it('fails for an imported callback that has no timestamp, and does not fall back to the time of the import', async () => {
     const { store, quarantine } = setUp()
-    await seedQuarantine(store, update({}), command, 'import')
+    await seedQuarantine(store, buildUpdateBody({}), command, 'import')
     expect(await quarantine.replay(eventId, 'operator')).toEqual({
       refused: 'still-not-recognised',
       why: expect.stringMatching(/^without a time/),
@@ -83,14 +93,14 @@ describe('replaying a quarantined callback', () => {
 
   it('fails if the callback has an invalid required field', async () => {
     const { store, quarantine } = setUp()
-    await seedQuarantine(store, update({ RoomId: {} }))
+    await seedQuarantine(store, buildUpdateBody({ RoomId: {} }))
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ refused: 'still-not-recognised', why: 'RoomId is required' })
   })
 
   it.each([
     ['whose URL and body name different commands', 'Live.CallbackAfterDestroyRoom', '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
     ['whose URL names no command', undefined, '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
-  ])('fails and leaves the quarantine unchanged for an unrecognized callback %s', async (_what, command, body) => {
+  ])('fails and leaves the quarantine unchanged for an unrecognized callback %s', async (_label, command, body) => {
     const { quarantine, send, listed } = setUp()
     expect(await send(command, body)).toMatchObject({ kind: 'quarantined' })
     const before = await listed()

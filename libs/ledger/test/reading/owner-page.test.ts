@@ -11,13 +11,18 @@ describe.each([1, 80])('a cursor of the owner trail, with %i facts per segment',
     ownerChanged('ben', 'carla').at(5_000, {}, { revision: 1 }),
     ownerChanged('carla', 'dora').at(9_000, {}, { revision: 2 }),
   ]
-  const late = { revision: 3 }
+  const lateRevision = { revision: 3 }
 
   it.each<[string, number, RoomEvent, readonly string[]]>([
-    ['replaces the inferred item that it points to', 2, ownerChanged('anna', 'ben').at(3_000, {}, late), ['carla', 'dora']],
-    ['opens a gap before the item that it points to', 3, ownerChanged('ben', 'eve').at(4_000, {}, late), ['dora']],
-    ['ends the broadcast before the item that it points to', 3, destroyed().at(4_000, {}, late), []],
-    ['adds an item after the item that it points to', 3, ownerChanged('carla', 'eve').at(7_000, {}, late), ['eve', 'carla', 'dora']],
+    ['replaces the inferred item that it points to', 2, ownerChanged('anna', 'ben').at(3_000, {}, lateRevision), ['carla', 'dora']],
+    ['opens a gap before the item that it points to', 3, ownerChanged('ben', 'eve').at(4_000, {}, lateRevision), ['dora']],
+    ['ends the broadcast before the item that it points to', 3, destroyed().at(4_000, {}, lateRevision), []],
+    [
+      'adds an item after the item that it points to',
+      3,
+      ownerChanged('carla', 'eve').at(7_000, {}, lateRevision),
+      ['eve', 'carla', 'dora'],
+    ],
   ])('stays valid if a late fact %s', async (_, limit, lateFact, remainingOwners) => {
     const { stream, timelines } = createTimelineFixture(factsPerSegment)
     const readPage = (query: { limit?: number; cursor?: string }) =>

@@ -3,11 +3,11 @@ import type { SerializedJson } from '#formats'
 import { createPageCache } from '../../src/reading/page-cache.js'
 
 describe('the page cache', () => {
-  const open = (revision = 3) => {
+  const setUp = (revision = 3) => {
     const room = { revision, read: 0 }
-    const pages = createPageCache()
+    const cache = createPageCache()
     const getPage = (query: object = {}) =>
-      pages.getOrLoad(['history', query], room.revision, async () => {
+      cache.getOrLoad(['history', query], room.revision, async () => {
         room.read += 1
         return { items: [room.revision, query] }
       })
@@ -15,7 +15,7 @@ describe('the page cache', () => {
   }
 
   it('serves the same query from the cache until the room changes', async () => {
-    const { room, ask: getPage } = open()
+    const { room, ask: getPage } = setUp()
     expect([await getPage(), await getPage(), room.read]).toEqual([{ text: '{"items":[3,{}]}' }, { text: '{"items":[3,{}]}' }, 1])
     await getPage({ limit: 1 })
     expect(room.read).toBe(2)
@@ -24,7 +24,7 @@ describe('the page cache', () => {
   })
 
   it.each([3, 50_000])('loads a page only once for concurrent requests when the room has %i events', async (revision) => {
-    const { room, ask: getPage } = open(revision)
+    const { room, ask: getPage } = setUp(revision)
     await Promise.all(Array.from({ length: 9 }, () => getPage()))
     expect(room.read).toBe(1)
   })
@@ -36,31 +36,31 @@ describe('the page cache', () => {
   })
 
   it('does not cache an error result', async () => {
-    const pages = createPageCache()
-    expect(await pages.getOrLoad([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
-    expect(await pages.getOrLoad([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
+    const cache = createPageCache()
+    expect(await cache.getOrLoad([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
+    expect(await cache.getOrLoad([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
   })
 })
 
 describe('clearing the page cache', () => {
   it('forces a page to be reloaded even if its source data has the same version', async () => {
-    const pages = createPageCache()
-    await pages.getOrLoad([], 1, async () => ({ owner: 'ann' }))
-    pages.clear()
-    expect(await pages.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
+    const cache = createPageCache()
+    await cache.getOrLoad([], 1, async () => ({ owner: 'ann' }))
+    cache.clear()
+    expect(await cache.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
   })
 
   it('discards a page that was still loading when the cache was cleared', async () => {
-    const pages = createPageCache()
+    const cache = createPageCache()
     const slowRead = Promise.withResolvers<{ owner: string }>()
     const reads = [slowRead.promise]
     const read = async () => reads.pop() ?? { owner: 'carla' }
-    const before = pages.getOrLoad([], 1, read)
-    pages.clear()
-    const after = pages.getOrLoad([], 1, read)
+    const before = cache.getOrLoad([], 1, read)
+    cache.clear()
+    const after = cache.getOrLoad([], 1, read)
     slowRead.resolve({ owner: 'ann' })
     const page = { text: '{"owner":"carla"}' }
-    expect([await before, await after, await pages.getOrLoad([], 1, read)]).toEqual([page, page, page])
+    expect([await before, await after, await cache.getOrLoad([], 1, read)]).toEqual([page, page, page])
   })
 })
 

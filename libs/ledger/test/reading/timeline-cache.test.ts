@@ -8,25 +8,25 @@ import { readHistoryPage } from '../../src/reading/room-history.js'
 import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
 
-const score = (revision: number, ms = revision * 10): RoomEvent =>
+const scoreEvent = (revision: number, ms = revision * 10): RoomEvent =>
   metadataSet({ score: String(revision) }).at(ms, { recordedAt: at(revision * 10) }, { revision })
 
-/** Returns one life with a changing score. Its owner changes once, early on. */
+/** Builds the events of one life with frequent score updates. The owner changes once, at revision 5. */
 const createBusyLife = (length: number, secondOwner = 'ben'): readonly RoomEvent[] =>
-  Array.from({ length }, (_, revision) => score(revision))
+  Array.from({ length }, (_, revision) => scoreEvent(revision))
     .with(0, created('anna').at(0, {}, { revision: 0 }))
     .with(5, ownerChanged('anna', secondOwner).at(50, {}, { revision: 5 }))
 
-const history = { limit: 50, includeOperations: false } as const
+const historyOptions = { limit: 50, includeOperations: false } as const
 const middle = at(10_005)
 const readOwner = (timeline: RoomTimeline) => readOwnerAt(timeline, middle)
 
 describe('the cost of a query after a new fact', () => {
   const queries: Record<string, (timeline: RoomTimeline) => Promise<unknown>> = {
-    'the newest page of the history': (timeline) => readHistoryPage(timeline, { ...history, order: 'desc' }, projections),
-    'the first page of the history': (timeline) => readHistoryPage(timeline, { ...history, order: 'asc' }, projections),
+    'the newest page of the history': (timeline) => readHistoryPage(timeline, { ...historyOptions, order: 'desc' }, projections),
+    'the first page of the history': (timeline) => readHistoryPage(timeline, { ...historyOptions, order: 'asc' }, projections),
     'a history of a rare type': (timeline) =>
-      readHistoryPage(timeline, { ...history, order: 'desc', types: ['OwnerChanged'] }, projections),
+      readHistoryPage(timeline, { ...historyOptions, order: 'desc', types: ['OwnerChanged'] }, projections),
     'the owner trail': (timeline) => readOwnerPage(timeline, {}, projections),
     'the room at a past time': (timeline) => readRoomAsOf(timeline, { at: middle }),
     'the owner lookup': async (timeline) => [await readOwner(timeline), await readOwner(await getTimelineKnownAt(timeline, at(15)))],
@@ -44,13 +44,13 @@ describe('the cost of a query after a new fact', () => {
   }
 
   it.each([
-    ['every fact arrived in order', score(2_000)],
-    ['one fact arrived very late', score(2_000, 25)],
+    ['every fact arrived in order', scoreEvent(2_000)],
+    ['one fact arrived very late', scoreEvent(2_000, 25)],
   ])('does not grow with the number of events in the broadcast if %s', async (_, earlierFact) => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = [...createBusyLife(2_000), earlierFact]
     await timelines.query(roomId, readOwner)
-    stream.events = [...stream.events, score(2_001)]
+    stream.events = [...stream.events, scoreEvent(2_001)]
     stream.readCount = 0
     const timeline = await timelines.query(roomId, async (current) => current)
     expect(stream.readCount).toBeLessThanOrEqual(100)
@@ -66,7 +66,7 @@ describe('the timeline cache', () => {
     stream.events = createBusyLife(2_000)
     const readCounts = new Set<number>()
     let isBuilt = false
-    const building = timelines.query(roomId, readOwner).finally(() => (isBuilt = true))
+    const pendingQuery = timelines.query(roomId, readOwner).finally(() => (isBuilt = true))
     for (;;) {
       await new Promise((resolve) => setImmediate(resolve))
       readCounts.add(stream.readCount)
@@ -74,7 +74,7 @@ describe('the timeline cache', () => {
         break
       }
     }
-    await building
+    await pendingQuery
     expect(readCounts.size).toBeGreaterThan(3)
   })
 

@@ -14,19 +14,19 @@ import { arbitraryFactsWithActors, findAnomaliesOfKind } from './fixtures.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
-const anomalies = (facts: readonly RecordedFact[]) => findRoomAnomalies('r', foldRoom(facts), { lateMs })
+const findAnomalies = (facts: readonly RecordedFact[]) => findRoomAnomalies('r', foldRoom(facts), { lateMs })
 
-const reordered = arbitraryFactsWithActors.chain((facts) =>
+const reorderedFacts = arbitraryFactsWithActors.chain((facts) =>
   fc
     .tuple(fc.shuffledSubarray(facts, { minLength: facts.length, maxLength: facts.length }), fc.subarray(facts))
-    .map(([order, twice]) => ({ facts, order, twice })),
+    .map(([shuffled, duplicates]) => ({ facts, order: shuffled, twice: duplicates })),
 )
 
 describe('anomaly detection on randomly generated rooms', () => {
   it('finds the same anomalies regardless of input order and duplicates', () => {
     fc.assert(
-      fc.property(reordered, ({ facts, order, twice }) => {
-        expect(anomalies([...twice, ...order])).toEqual(anomalies(facts))
+      fc.property(reorderedFacts, ({ facts, order: shuffled, twice: duplicates }) => {
+        expect(findAnomalies([...duplicates, ...shuffled])).toEqual(findAnomalies(facts))
       }),
       { numRuns: casesOf(300) },
     )
@@ -34,9 +34,9 @@ describe('anomaly detection on randomly generated rooms', () => {
 
   it('finds the same anomalies regardless of recording order', () => {
     fc.assert(
-      fc.property(reordered, ({ facts, order }) => {
-        const arrived = order.map((fact, revision) => ({ ...fact, revision }))
-        expect(anomalies(arrived)).toEqual(anomalies(facts))
+      fc.property(reorderedFacts, ({ facts, order: shuffled }) => {
+        const renumberedFacts = shuffled.map((fact, revision) => ({ ...fact, revision }))
+        expect(findAnomalies(renumberedFacts)).toEqual(findAnomalies(facts))
       }),
       { numRuns: casesOf(300) },
     )
@@ -45,15 +45,15 @@ describe('anomaly detection on randomly generated rooms', () => {
   it('returns sorted, unique anomalies that refer to events of the room', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
-        const found = anomalies(facts)
+        const anomalies = findAnomalies(facts)
         const ids = new Set(facts.map(({ id }) => id))
-        found.slice(1).forEach((next, i) => expect(compareAnomalyKeys(getAnomalyKey(found[i]!), getAnomalyKey(next))).toBe(1))
-        for (const { eventIds, occurredAt, recordedAt, roomId } of found) {
+        anomalies.slice(1).forEach((next, i) => expect(compareAnomalyKeys(getAnomalyKey(anomalies[i]!), getAnomalyKey(next))).toBe(1))
+        for (const { eventIds, occurredAt, recordedAt, roomId } of anomalies) {
           expect(roomId).toBe('r')
           expect(eventIds.length).toBeGreaterThan(0)
           expect(eventIds.filter((id) => !ids.has(id))).toEqual([])
-          const odd = buildRoomTimeline(facts, summarizeFact).find(({ fact: { id } }) => id === eventIds.at(-1))!
-          expect([occurredAt, recordedAt]).toEqual([odd.at, odd.fact.metadata.recordedAt])
+          const anomalousEntry = buildRoomTimeline(facts, summarizeFact).find(({ fact: { id } }) => id === eventIds.at(-1))!
+          expect([occurredAt, recordedAt]).toEqual([anomalousEntry.at, anomalousEntry.fact.metadata.recordedAt])
         }
       }),
       { numRuns: casesOf(300) },
@@ -63,12 +63,12 @@ describe('anomaly detection on randomly generated rooms', () => {
   it('reports one anomaly for each new actor, except for the first actor in the room', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
-        const acted = buildRoomTimeline(facts, summarizeFact)
+        const actors = buildRoomTimeline(facts, summarizeFact)
           .map(({ fact }) => fact.metadata.actor)
           .filter(({ kind }) => kind !== 'system')
           .map(({ kind, id }) => `${kind} ${id}`)
-        const found = findAnomaliesOfKind('operator-new-to-room', facts).map(({ actor }) => `${actor.kind} ${actor.id}`)
-        expect(found.toSorted()).toEqual([...new Set(acted)].slice(1).toSorted())
+        const reportedActors = findAnomaliesOfKind('operator-new-to-room', facts).map(({ actor }) => `${actor.kind} ${actor.id}`)
+        expect(reportedActors.toSorted()).toEqual([...new Set(actors)].slice(1).toSorted())
       }),
       { numRuns: casesOf(300) },
     )
@@ -76,12 +76,12 @@ describe('anomaly detection on randomly generated rooms', () => {
 
   it('reports exactly the callbacks whose delay exceeds the threshold', () => {
     fc.assert(
-      fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, bound) => {
-        const late = buildRoomTimeline(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
-          metadata.source === 'callback' && Date.parse(metadata.recordedAt) - Date.parse(at) > bound ? [{ id }] : [],
+      fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, thresholdMs) => {
+        const lateCallbacks = buildRoomTimeline(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
+          metadata.source === 'callback' && Date.parse(metadata.recordedAt) - Date.parse(at) > thresholdMs ? [{ id }] : [],
         )
-        expect(new Set(findAnomaliesOfKind('late-callback', facts, bound).flatMap(({ eventIds }) => eventIds))).toEqual(
-          new Set(late.map(({ id }) => id)),
+        expect(new Set(findAnomaliesOfKind('late-callback', facts, thresholdMs).flatMap(({ eventIds }) => eventIds))).toEqual(
+          new Set(lateCallbacks.map(({ id }) => id)),
         )
       }),
       { numRuns: casesOf(300) },
@@ -92,16 +92,16 @@ describe('anomaly detection on randomly generated rooms', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
-        const odd = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))
-        const told = buildRoomTimeline(facts, summarizeFact).filter(
+        const anomalousIds = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))
+        const entriesAfterDestroy = buildRoomTimeline(facts, summarizeFact).filter(
           ({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed',
         )
-        for (const { fact } of told) {
-          expect(odd).toContain(fact.id)
+        for (const { fact } of entriesAfterDestroy) {
+          expect(anomalousIds).toContain(fact.id)
         }
         // Removing these events must not change the room's state. `RoomObserved` events stay, because they start a new broadcast.
-        const without = facts.filter(({ id, type }) => !odd.has(id) || type === 'RoomObserved')
-        expect(foldFacts(without).life).toEqual(foldFacts(facts).life)
+        const remainingFacts = facts.filter(({ id, type }) => !anomalousIds.has(id) || type === 'RoomObserved')
+        expect(foldFacts(remainingFacts).life).toEqual(foldFacts(facts).life)
         for (const { occurredAt, destroyedAt } of changes) {
           expect(occurredAt >= destroyedAt.slice(0, 19)).toBe(true)
         }

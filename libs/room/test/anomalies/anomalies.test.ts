@@ -36,22 +36,25 @@ describe('the owner-gap anomaly', () => {
 })
 
 describe('the late-callback anomaly', () => {
-  const delayedUpdate = (delayMs: number, more: object = {}) =>
-    fact(updated({ roomName: 'x' }), 0, { recordedAt: addMilliseconds(at(0), delayMs), ...more })
+  const delayedUpdate = (delayMs: number, overrides: object = {}) =>
+    fact(updated({ roomName: 'x' }), 0, { recordedAt: addMilliseconds(at(0), delayMs), ...overrides })
 
   it.each([
     [60_000, 60_000, 0],
     [60_001, 60_000, 1],
     [1, 0, 1],
     [-2000, 0, 0],
-  ])('is reported only if the delay exceeds the threshold (delay: %i ms, threshold: %i ms, anomalies: %i)', (delayMs, bound, count) => {
-    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(delayMs)], bound)).toMatchObject(
-      count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
-    )
-  })
+  ])(
+    'is reported only if the delay exceeds the threshold (delay: %i ms, threshold: %i ms, anomalies: %i)',
+    (delayMs, thresholdMs, count) => {
+      expect(findAnomaliesOfKind('late-callback', [delayedUpdate(delayMs)], thresholdMs)).toMatchObject(
+        count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
+      )
+    },
+  )
 
   const month = 30 * 86_400_000
-  const imported = (receivedAt?: string) => ({
+  const importMetadata = (receivedAt?: string) => ({
     callback: { command: 'c', receivedFrom: 'import', bodySha256: '', contentSha256: '', body: '', ...(receivedAt && { receivedAt }) },
   })
   it.each([
@@ -59,7 +62,7 @@ describe('the late-callback anomaly', () => {
     ['two minutes after the event', addMilliseconds(at(0), 120_000), [{ delayMs: 120_000 }]],
     ['at an unknown time', undefined, []],
   ])('is based on the original receipt time for an imported callback (received %s)', (_when, receivedAt, expected) => {
-    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(month, imported(receivedAt))])).toMatchObject(expected)
+    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(month, importMetadata(receivedAt))])).toMatchObject(expected)
   })
 
   it('ignores events that came from reconciliation', () => {
@@ -68,10 +71,10 @@ describe('the late-callback anomaly', () => {
 })
 
 describe('the changed-after-destroy anomaly', () => {
-  const ended = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
+  const destroyedRoomEvents = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
 
   it('is reported when a destroyed room is updated, and cites the destroy and update events', () => {
-    const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
+    const events = [...destroyedRoomEvents, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {
         kind: 'changed-after-destroy',
@@ -89,7 +92,7 @@ describe('the changed-after-destroy anomaly', () => {
   })
 
   it('is reported when reconciliation finds that a destroyed room still exists', () => {
-    const events = [...ended, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
+    const events = [...destroyedRoomEvents, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toMatchObject([
       { life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] },
     ])
@@ -100,14 +103,14 @@ describe('the changed-after-destroy anomaly', () => {
     ['a check that finds no room', [fact(observed(false), 2000)]],
     ['changes to a re-created room', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
     ['a late change that occurred before the room was destroyed', [fact(updated({ roomName: 'y' }), 500)]],
-  ])('is not reported for %s', (_, more) => {
-    expect(findAnomaliesOfKind('changed-after-destroy', [...ended, ...more])).toEqual([])
+  ])('is not reported for %s', (_, laterEvents) => {
+    expect(findAnomaliesOfKind('changed-after-destroy', [...destroyedRoomEvents, ...laterEvents])).toEqual([])
   })
 })
 
 describe('the confirmed-by-reconciliation anomaly', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
-  const ended = (source: 'callback' | 'reconciliation'): RoomEvent[] => [
+  const buildConfirmedOperation = (source: 'callback' | 'reconciliation'): RoomEvent[] => [
     fact(created('anna'), 0),
     request,
     accepted('op', 1100),
@@ -115,7 +118,7 @@ describe('the confirmed-by-reconciliation anomaly', () => {
   ]
 
   it('lists the request and the reconciliation event as evidence', () => {
-    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', buildConfirmedOperation('reconciliation'))).toEqual([
       {
         kind: 'confirmed-by-reconciliation',
         roomId: 'r',
@@ -131,24 +134,25 @@ describe('the confirmed-by-reconciliation anomaly', () => {
   })
 
   it('lists the fields that reconciliation could not verify', () => {
-    const asked = requested('RoomUpdateRequested', 'op', { notice: 'n', roomName: 'x' }, 1000)
+    const updateRequest = requested('RoomUpdateRequested', 'op', { notice: 'n', roomName: 'x' }, 1000)
     const check = fact(observed(true, 'anna', { roomName: 'x' }), 9000, { source: 'reconciliation', operationId: 'op' })
     expect(
-      findAnomaliesOfKind('confirmed-by-reconciliation', [fact(created('anna'), 0), asked, accepted('op', 1100), check]),
+      findAnomaliesOfKind('confirmed-by-reconciliation', [fact(created('anna'), 0), updateRequest, accepted('op', 1100), check]),
     ).toMatchObject([{ operation: 'update-room', unverified: ['notice'] }])
   })
 
   it('ignores operations that are pending or were confirmed by a callback', () => {
-    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('callback'))).toEqual([])
-    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation').slice(0, 3))).toEqual([])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', buildConfirmedOperation('callback'))).toEqual([])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', buildConfirmedOperation('reconciliation').slice(0, 3))).toEqual([])
   })
 })
 
 describe('the operator-new-to-room anomaly', () => {
-  const by = (who: string, ms: number, id = who) => fact(updated({ roomName: id }), ms, { actor: account(who) }, { id })
+  const updateBy = (accountId: string, ms: number, id = accountId) =>
+    fact(updated({ roomName: id }), ms, { actor: account(accountId) }, { id })
 
   it("reports each new actor once, except for the room's first actor", () => {
-    const events = [fact(created('anna'), 0), by('ben', 1000), by('anna', 2000, 'again'), by('ben', 3000, 'ben-again')]
+    const events = [fact(created('anna'), 0), updateBy('ben', 1000), updateBy('anna', 2000, 'again'), updateBy('ben', 3000, 'ben-again')]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toEqual([
       {
         kind: 'operator-new-to-room',
@@ -178,8 +182,8 @@ describe('the operator-new-to-room anomaly', () => {
     ['became the owner', ownerChanged('anna', 'ben')],
     ['became an administrator', adminsChanged('add', 'ben')],
     ['was observed as the owner', observed(true, 'ben')],
-  ])('sets namedBefore to true if the account previously %s', (_, naming) => {
-    const events = [fact(created('anna'), 0), fact(naming, 1000), by('ben', 2000)]
+  ])('sets namedBefore to true if the account previously %s', (_, earlierFact) => {
+    const events = [fact(created('anna'), 0), fact(earlierFact, 1000), updateBy('ben', 2000)]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
   })
 
@@ -188,9 +192,9 @@ describe('the operator-new-to-room anomaly', () => {
   })
 
   it('treats the requester as the actor when an event confirms a request', () => {
-    const asked = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
-    const who = { actor: apiClient('dashboard') }
-    const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent
+    const baseRequest = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
+    const actorMetadata = { actor: apiClient('dashboard') }
+    const request = { ...baseRequest, metadata: { ...baseRequest.metadata, ...actorMetadata } } as RoomEvent
     const confirmingFact = fact(created('anna'), 1100, { actor: apiClient('administrator'), operationId: 'op' })
     expect(findAnomaliesOfKind('operator-new-to-room', [request, confirmingFact])).toEqual([])
     // Someone else uses the admin account that is reserved for this service.
@@ -208,27 +212,29 @@ describe('the operator-new-to-room anomaly', () => {
       },
       { actor: apiClient('dashboard'), occurredAt: at(5000), source: 'command', timeSource: 'received' },
     )
-    const [found] = findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), request])
-    expect(found).toMatchObject({ actor: apiClient('dashboard'), onBehalfOf: 'eve', eventIds: [request.id] })
-    expect(found).not.toHaveProperty('life')
+    const [anomaly] = findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), request])
+    expect(anomaly).toMatchObject({ actor: apiClient('dashboard'), onBehalfOf: 'eve', eventIds: [request.id] })
+    expect(anomaly).not.toHaveProperty('life')
   })
 })
 
 describe('findRoomAnomalies', () => {
-  const whole = [fact(created('anna'), 0, {}, { revision: 0 }), fact(destroyed(), 10, {}, { revision: 1 })]
-  const anomalies = (events: readonly RoomEvent[]) => findRoomAnomalies('r', foldRoom(events), { lateMs: 0 })
+  const completeHistory = [fact(created('anna'), 0, {}, { revision: 0 }), fact(destroyed(), 10, {}, { revision: 1 })]
+  const findAnomalies = (events: readonly RoomEvent[]) => findRoomAnomalies('r', foldRoom(events), { lateMs: 0 })
 
   it('finds nothing in an empty or ordinary room', () => {
-    expect(anomalies([])).toEqual([])
-    expect(anomalies(whole)).toEqual([])
+    expect(findAnomalies([])).toEqual([])
+    expect(findAnomalies(completeHistory)).toEqual([])
   })
 
   it('ignores unknown event types in the stream', () => {
     const foreign = { ...fact(updated({}), 9000), type: 'Foreign', data: { requestedBy: 1 } } as unknown as RoomEvent
-    expect(anomalies([...whole, foreign])).toEqual([])
+    expect(findAnomalies([...completeHistory, foreign])).toEqual([])
   })
 
   it('reports deleted events, citing the first remaining event', () => {
-    expect(anomalies(whole.slice(1))).toMatchObject([{ kind: 'events-missing', missing: 1, eventIds: [whole[1]!.id] }])
+    expect(findAnomalies(completeHistory.slice(1))).toMatchObject([
+      { kind: 'events-missing', missing: 1, eventIds: [completeHistory[1]!.id] },
+    ])
   })
 })

@@ -16,7 +16,7 @@ export const apiClient = (id: string): Actor => ({ kind: 'apiClient', id })
 export const system: Actor = { kind: 'system', id: '@TIM#SYSTEM' }
 
 /** Generates facts like `arbitraryFacts`, but with varied actors, sources, and recording delays. */
-export const arbitraryFactsWithActors: fc.Arbitrary<RecordedFact[]> = arbitraryFacts({ maxLength: 20 }).chain((drawn) =>
+export const arbitraryFactsWithActors: fc.Arbitrary<RecordedFact[]> = arbitraryFacts({ maxLength: 20 }).chain((facts) =>
   fc
     .array(
       fc.record({
@@ -24,18 +24,23 @@ export const arbitraryFactsWithActors: fc.Arbitrary<RecordedFact[]> = arbitraryF
         delayMs: fc.constantFrom(-500, 0, 60_000, 60_001, 90_000),
         source: fc.constantFrom('callback' as const, 'reconciliation' as const),
       }),
-      { minLength: drawn.length, maxLength: drawn.length },
+      { minLength: facts.length, maxLength: facts.length },
     )
-    .map((more) => drawn.map((fact, i) => withDelay(fact, more[i]!))),
+    .map((variations) => facts.map((fact, i) => withDelay(fact, variations[i]!))),
 )
 
-const withDelay = (fact: RecordedFact, { delayMs, ...more }: { actor: Actor; delayMs: number; source: RoomEventMetadata['source'] }) => ({
+const withDelay = (
+  fact: RecordedFact,
+  { delayMs, ...overrides }: { actor: Actor; delayMs: number; source: RoomEventMetadata['source'] },
+) => ({
   ...fact,
-  metadata: { ...fact.metadata, ...more, recordedAt: addMilliseconds(fact.metadata.occurredAt, delayMs) },
+  metadata: { ...fact.metadata, ...overrides, recordedAt: addMilliseconds(fact.metadata.occurredAt, delayMs) },
 })
 
 export const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
 /** Returns the anomalies of one kind in a room. */
 export const findAnomaliesOfKind = <K extends AnomalyKind>(kind: K, events: Iterable<RoomEvent>, lateMs = 60_000) =>
-  findRoomAnomalies('r', foldRoom([...events]), { lateMs }).filter((found): found is Extract<Anomaly, { kind: K }> => found.kind === kind)
+  findRoomAnomalies('r', foldRoom([...events]), { lateMs }).filter(
+    (anomaly): anomaly is Extract<Anomaly, { kind: K }> => anomaly.kind === kind,
+  )

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { at, created, fact, ownerChanged, updated } from '../fixtures.js'
 import { findAnomaliesOfKind, addMilliseconds } from './fixtures.js'
 
-const updateDatedAt = (claimedAt: string, more: object = {}) =>
-  fact(updated({ roomName: 'x' }), 1000, { recordedAt: at(1000), occurredAt: claimedAt, ...more }, { id: 'odd' })
+const updateDatedAt = (claimedAt: string, overrides: object = {}) =>
+  fact(updated({ roomName: 'x' }), 1000, { recordedAt: at(1000), occurredAt: claimedAt, ...overrides }, { id: 'odd' })
 
 describe('the implausible-time anomaly', () => {
   it("reports both the vendor's timestamp and the time that was used instead", () => {
@@ -48,7 +48,7 @@ describe('the implausible-time anomaly', () => {
     ['at the start of 2015', '2015-01-01T00:00:00.000Z', {}],
     ['from our own clock', addMilliseconds(at(1000), 3_600_000), { timeSource: 'observed', source: 'reconciliation' }],
     ['the receipt time', addMilliseconds(at(1000), 3_600_000), { timeSource: 'received' }],
-  ])('ignores an event whose timestamp is %s', (_, claimedAt, more) => {
-    expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, more)])).toEqual([])
+  ])('ignores an event whose timestamp is %s', (_, claimedAt, overrides) => {
+    expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, overrides)])).toEqual([])
   })
 })

@@ -13,13 +13,13 @@ describe('findNewAnomalies', () => {
         let room = initialRoomState
         for (let from = 0; from < events.length; from += batchSize) {
           const next = evolveRoom(room, events.slice(from, from + batchSize))
-          const whole = findRoomAnomalies('r', next, { lateMs })
-          const added = findNewAnomalies('r', room, next, { lateMs })
-          if (added) {
+          const allAnomalies = findRoomAnomalies('r', next, { lateMs })
+          const newAnomalies = findNewAnomalies('r', room, next, { lateMs })
+          if (newAnomalies) {
             incrementalSearches += 1
           }
-          const kept = added ? [...added, ...findRoomAnomalies('r', room, { lateMs })] : whole
-          expect(kept.toSorted(byText)).toEqual(whole.toSorted(byText))
+          const accumulatedAnomalies = newAnomalies ? [...newAnomalies, ...findRoomAnomalies('r', room, { lateMs })] : allAnomalies
+          expect(accumulatedAnomalies.toSorted(compareByJson)).toEqual(allAnomalies.toSorted(compareByJson))
           room = next
         }
       }),
@@ -29,4 +29,4 @@ describe('findNewAnomalies', () => {
   })
 })
 
-const byText = (a: unknown, b: unknown): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
+const compareByJson = (a: unknown, b: unknown): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)

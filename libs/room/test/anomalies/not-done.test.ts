@@ -5,7 +5,7 @@ import { findAnomaliesOfKind } from './fixtures.js'
 
 describe('the accepted-but-not-done anomaly', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
-  const begin = [fact(created('anna'), 0), request, accepted('op', 1100)]
+  const acceptedEvents = [fact(created('anna'), 0), request, accepted('op', 1100)]
   const rejection = (cause: string): RoomEvent =>
     recorded(
       { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 0 }, cause } },
@@ -15,7 +15,7 @@ describe('the accepted-but-not-done anomaly', () => {
   /** Builds a reconciliation event that is attributed to the operation regardless of its result, as earlier releases did. */
   const check = (owner: string): RoomEvent =>
     fact(observed(true, owner), 8000, { source: 'reconciliation', operationId: 'op', recordedAt: at(9000) }, { id: 'check' })
-  const found = {
+  const expectedAnomaly = {
     kind: 'accepted-but-not-done',
     roomId: 'r',
     occurredAt: at(9000),
@@ -28,22 +28,22 @@ describe('the accepted-but-not-done anomaly', () => {
   }
 
   it('cites the request and its rejection, and does not report the operation as confirmed', () => {
-    const events = [...begin, rejection('accepted-but-not-done')]
-    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
+    const events = [...acceptedEvents, rejection('accepted-but-not-done')]
+    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([expectedAnomaly])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
   it('lists the reconciliation check as evidence if an earlier release wrongly confirmed the operation', () => {
-    const events = [...begin, check('anna')]
+    const events = [...acceptedEvents, check('anna')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([
-      { ...found, occurredAt: at(8000), eventIds: [request.id, 'check'] },
+      { ...expectedAnomaly, occurredAt: at(8000), eventIds: [request.id, 'check'] },
     ])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
   it('does not change if the room is reconciled again after the operation was rejected', () => {
-    const events = [...begin, rejection('accepted-but-not-done'), check('ben')]
-    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
+    const events = [...acceptedEvents, rejection('accepted-but-not-done'), check('ben')]
+    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([expectedAnomaly])
   })
 
   it.each([
@@ -51,7 +51,7 @@ describe('the accepted-but-not-done anomaly', () => {
     ['was confirmed by a check', [check('ben')]],
     ['was proven by a later callback', [fact(ownerChanged('ben', 'eva'), 5000), check('eva')]],
     ['had no clear response', [rejection('not-as-requested')]],
-  ])('ignores an operation that %s', (_, more) => {
-    expect(findAnomaliesOfKind('accepted-but-not-done', [...begin, ...more])).toEqual([])
+  ])('ignores an operation that %s', (_, laterEvents) => {
+    expect(findAnomaliesOfKind('accepted-but-not-done', [...acceptedEvents, ...laterEvents])).toEqual([])
   })
 })

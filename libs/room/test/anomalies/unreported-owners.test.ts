@@ -7,19 +7,19 @@ const second = 1000
 /** Appends the events that result when a reconciliation check at `ms` finds this owner. */
 const withCheck = (events: readonly RoomEvent[], owner: string, ms: number): readonly RoomEvent[] => {
   const state = foldRoom(events)
-  const decided = decideObservation(state, buildObservation({ owner }, ms))
-  const { facts } = append(state, decided, ms)
-  return [...events, ...facts.filter(({ id }) => decided.some((one) => one.id === id))]
+  const newEvents = decideObservation(state, buildObservation({ owner }, ms))
+  const { facts } = append(state, newEvents, ms)
+  return [...events, ...facts.filter(({ id }) => newEvents.some((event) => event.id === id))]
 }
-const unreported = (events: readonly RoomEvent[]) =>
+const findUnreported = (events: readonly RoomEvent[]) =>
   findAnomaliesOfKind('owner-change-unreported', events).map(({ expected, found, within }) => [expected, found, within.after, within.by])
-const gaps = (events: readonly RoomEvent[]) => findAnomaliesOfKind('owner-gap', events).map(({ expected, found }) => [expected, found])
+const findGaps = (events: readonly RoomEvent[]) => findAnomaliesOfKind('owner-gap', events).map(({ expected, found }) => [expected, found])
 
 describe('the owner-change-unreported anomaly', () => {
-  const ben = created('ben').at(0)
+  const createdByBen = created('ben').at(0)
 
   it('is reported, and the room is flagged, when reconciliation finds an owner change that had no callback', () => {
-    const events = withCheck([ben], 'noah', 60 * second)
+    const events = withCheck([createdByBen], 'noah', 60 * second)
     const change = events.find(({ type }) => type === 'OwnerChanged')!
     const within = { after: at(0), by: at(60 * second) }
     const times = { occurredAt: within.by, recordedAt: within.by, knownAt: within.by }
@@ -32,63 +32,67 @@ describe('the owner-change-unreported anomaly', () => {
         found: 'noah',
         within,
         ...times,
-        eventIds: [ben.id, change.id],
+        eventIds: [createdByBen.id, change.id],
       },
     ])
     expect(computeRoomFlags(foldRoom(events))).toContain('anomaly')
-    expect(gaps(events)).toEqual([])
+    expect(findGaps(events)).toEqual([])
   })
 
   it('remains until both of the missing owner-change callbacks have arrived', () => {
-    const found = withCheck([ben], 'noah', 60 * second)
+    const eventsAfterCheck = withCheck([createdByBen], 'noah', 60 * second)
     const toMia = ownerChanged('ben', 'mia').at(10 * second)
     const toNoah = ownerChanged('mia', 'noah').at(20 * second)
-    expect(unreported([...found, toMia])).toEqual([['mia', 'noah', at(10 * second), at(60 * second)]])
-    expect([unreported([...found, toNoah]), gaps([...found, toNoah])]).toEqual([[], [['ben', 'mia']]])
-    const whole = [...found, toMia, toNoah]
-    expect([unreported(whole), gaps(whole), computeRoomFlags(foldRoom(whole))]).toEqual([[], [], ['late']])
+    expect(findUnreported([...eventsAfterCheck, toMia])).toEqual([['mia', 'noah', at(10 * second), at(60 * second)]])
+    expect([findUnreported([...eventsAfterCheck, toNoah]), findGaps([...eventsAfterCheck, toNoah])]).toEqual([[], [['ben', 'mia']]])
+    const completeHistory = [...eventsAfterCheck, toMia, toNoah]
+    expect([findUnreported(completeHistory), findGaps(completeHistory), computeRoomFlags(foldRoom(completeHistory))]).toEqual([
+      [],
+      [],
+      ['late'],
+    ])
   })
 
   it('is reported when two checks found the same owner but a late callback reveals a different owner in between', () => {
     const events = [
-      ...withCheck([ben], 'ben', 30 * second),
+      ...withCheck([createdByBen], 'ben', 30 * second),
       observed(true, 'ben').at(60 * second),
       ownerChanged('ben', 'mia').at(40 * second),
     ]
-    expect(unreported(events)).toEqual([['mia', 'ben', at(40 * second), at(60 * second)]])
+    expect(findUnreported(events)).toEqual([['mia', 'ben', at(40 * second), at(60 * second)]])
   })
 
   const ownerChangeRequest = (operationId: string, newOwner: string, ms: number) =>
     requested('OwnerChangeRequested', operationId, { newOwner }, ms)
 
   it('is reported only if the owner change was not requested through this service', () => {
-    const ours = [ben, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
-    expect(unreported(withCheck(ours, 'noah', 60 * second))).toEqual([])
-    expect(computeRoomFlags(foldRoom(withCheck(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
-    expect(unreported(withCheck(ours, 'zoe', 60 * second))).toHaveLength(1)
+    const requestedEvents = [createdByBen, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
+    expect(findUnreported(withCheck(requestedEvents, 'noah', 60 * second))).toEqual([])
+    expect(computeRoomFlags(foldRoom(withCheck(requestedEvents, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
+    expect(findUnreported(withCheck(requestedEvents, 'zoe', 60 * second))).toHaveLength(1)
   })
 
   it('is reported even if an earlier, completed request asked for the same owner', () => {
-    const done = [
-      ben,
+    const completedEvents = [
+      createdByBen,
       ownerChangeRequest('o', 'noah', 10 * second),
       accepted('o', 11 * second),
       ownerChanged('ben', 'noah').at(11 * second, { operationId: 'o', attribution: 'unique' }),
       ownerChanged('noah', 'ben').at(12 * second),
     ]
-    expect(unreported(withCheck(done, 'noah', 60 * second))).toHaveLength(1)
+    expect(findUnreported(withCheck(completedEvents, 'noah', 60 * second))).toHaveLength(1)
   })
 
   it.each([
     ['a room that a check discovers for the first time', [observed(true, 'ben').at(0)]],
-    ['a re-created room that has a different owner', [ben, destroyed().at(second), observed(true, 'mia').at(2 * second)]],
+    ['a re-created room that has a different owner', [createdByBen, destroyed().at(second), observed(true, 'mia').at(2 * second)]],
   ])('is not reported for %s', (_, events) => {
-    expect(unreported(events)).toEqual([])
+    expect(findUnreported(events)).toEqual([])
   })
 
   it('is replaced by an owner-gap anomaly if the new owner appears only in the destroy callback', () => {
     const end = { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', lastInfo: { owner: 'mia' } } } as const
-    const events = [ben, { ...destroyed().at(5 * second), ...end }]
-    expect([unreported(events), gaps(events)]).toEqual([[], [['ben', 'mia']]])
+    const events = [createdByBen, { ...destroyed().at(5 * second), ...end }]
+    expect([findUnreported(events), findGaps(events)]).toEqual([[], [['ben', 'mia']]])
   })
 })

@@ -16,56 +16,57 @@ export const getReportedValues = (fact: RecordedFact): [string, unknown][] => {
 }
 
 const isAdmin = (field: string): boolean => field.startsWith('admin.')
-const admins = (values: readonly [string, unknown][]): string[] =>
-  [...new Map(values)].flatMap(([field, is]) => (isAdmin(field) && is === true ? [field.slice(6)] : [])).toSorted()
+const listAdmins = (values: readonly [string, unknown][]): string[] =>
+  [...new Map(values)].flatMap(([field, value]) => (isAdmin(field) && value === true ? [field.slice(6)] : [])).toSorted()
 
 /** Computes `late`, `applied`, `before`, and `life` for each history entry directly from their definitions. */
 export const referenceHistory = (facts: readonly RecordedFact[], at?: string) => {
   const steps = buildSteps(facts)
   return steps
-    .map((step, place) => {
-      const own = (other: ReferenceStep): boolean => other.life === step.life
-      const later = steps.slice(place + 1).filter(own)
-      const recordedBefore = (other: ReferenceStep): boolean => other.fact.revision < step.fact.revision
-      const told = getReportedValues(step.fact)
-      const newer = later
-        .filter((other) => recordedBefore(other) && !other.after)
+    .map((step, position) => {
+      const isSameLife = (other: ReferenceStep): boolean => other.life === step.life
+      const laterSteps = steps.slice(position + 1).filter(isSameLife)
+      const wasRecordedBefore = (other: ReferenceStep): boolean => other.fact.revision < step.fact.revision
+      const reportedValues = getReportedValues(step.fact)
+      const newerFields = laterSteps
+        .filter((other) => wasRecordedBefore(other) && !other.after)
         .flatMap(({ fact }) => getReportedValues(fact).map(([field]) => field))
-      const isApplied = (field: string): boolean => !step.after && !newer.includes(field)
-      const before = steps
-        .slice(0, place)
-        .filter((other) => own(other) && !other.after)
+      const isApplied = (field: string): boolean => !step.after && !newerFields.includes(field)
+      const earlierValues = steps
+        .slice(0, position)
+        .filter((other) => isSameLife(other) && !other.after)
         .flatMap(({ fact }) => getReportedValues(fact))
-      const valueBefore = (field: string): unknown => before.findLast(([name]) => name === field)?.[1] ?? null
+      const getPreviousValue = (field: string): unknown => earlierValues.findLast(([name]) => name === field)?.[1] ?? null
       const changes: object[] = []
-      const change = (field: string, was: unknown, is: unknown): void => {
-        if (JSON.stringify(was) !== JSON.stringify(is)) {
-          changes.push({ field, before: was, after: is, applied: true })
+      const addChange = (field: string, oldValue: unknown, newValue: unknown): void => {
+        if (JSON.stringify(oldValue) !== JSON.stringify(newValue)) {
+          changes.push({ field, before: oldValue, after: newValue, applied: true })
         }
       }
-      const not = (field: string, is: unknown): void => void changes.push({ field, before: null, after: is, applied: false })
-      for (const [field, value] of told) {
+      const addIgnoredChange = (field: string, newValue: unknown): void =>
+        void changes.push({ field, before: null, after: newValue, applied: false })
+      for (const [field, value] of reportedValues) {
         if (!isAdmin(field)) {
           if (isApplied(field)) {
-            change(field, valueBefore(field), value)
+            addChange(field, getPreviousValue(field), value)
           } else {
-            not(field, value)
+            addIgnoredChange(field, value)
           }
         }
       }
-      const named = told.filter(([field]) => isAdmin(field))
-      const applied = named.filter(([field]) => isApplied(field))
-      if (applied.length > 0) {
-        change('admins', admins(before), admins([...before, ...applied]))
-      } else if (named.length > 0) {
-        not('admins', admins(named))
+      const adminValues = reportedValues.filter(([field]) => isAdmin(field))
+      const appliedAdminValues = adminValues.filter(([field]) => isApplied(field))
+      if (appliedAdminValues.length > 0) {
+        addChange('admins', listAdmins(earlierValues), listAdmins([...earlierValues, ...appliedAdminValues]))
+      } else if (adminValues.length > 0) {
+        addIgnoredChange('admins', listAdmins(adminValues))
       }
       return {
         revision: step.fact.revision,
         eventId: step.fact.id,
         life: step.life,
         occurredAt: step.time,
-        late: later.some(recordedBefore),
+        late: laterSteps.some(wasRecordedBefore),
         afterDestroy: step.after,
         changes,
       }

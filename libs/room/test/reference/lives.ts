@@ -15,20 +15,20 @@ export interface ReferenceStep {
 }
 
 const minute = 60_000
-const order = ['RoomCreated', 'RoomMetadataSet RoomMetadataDeleted RoomAdminsChanged', 'RoomUpdated', 'OwnerChanged', 'RoomObserved']
-const rankOf = (type: string): number => {
-  const rank = order.findIndex((types) => types.split(' ').includes(type))
-  return rank < 0 ? order.length : rank
+const typeOrder = ['RoomCreated', 'RoomMetadataSet RoomMetadataDeleted RoomAdminsChanged', 'RoomUpdated', 'OwnerChanged', 'RoomObserved']
+const getTypeRank = (type: string): number => {
+  const rank = typeOrder.findIndex((types) => types.split(' ').includes(type))
+  return rank < 0 ? typeOrder.length : rank
 }
 
 /** A vendor timestamp that is before 2015, or more than 60 s after receipt, is replaced by the recording time. */
 export const getEffectiveTime = ({ metadata: { occurredAt, recordedAt, timeSource } }: RecordedFact): string => {
-  const claimed = timeSource === 'eventTime' || timeSource === 'createTime'
-  const wrong = Date.parse(occurredAt) > Date.parse(recordedAt) + minute || new Date(occurredAt).getUTCFullYear() < 2015
-  return claimed && wrong ? recordedAt : occurredAt
+  const isVendorTime = timeSource === 'eventTime' || timeSource === 'createTime'
+  const isImplausible = Date.parse(occurredAt) > Date.parse(recordedAt) + minute || new Date(occurredAt).getUTCFullYear() < 2015
+  return isVendorTime && isImplausible ? recordedAt : occurredAt
 }
 
-const isToTheSecond = (fact: RecordedFact): boolean =>
+const hasSecondPrecision = (fact: RecordedFact): boolean =>
   fact.type === 'RoomCreated' &&
   fact.metadata.timeSource === 'createTime' &&
   getEffectiveTime(fact) === fact.metadata.occurredAt &&
@@ -44,10 +44,12 @@ export const getReportedOwner = (fact: RecordedFact): string | undefined =>
         : undefined
 
 /** A `RoomCreated` event with one-second precision moves after the previous `RoomDestroyed` event if both are in the same second. */
-const waits = (fact: RecordedFact, after: readonly RecordedFact[]): boolean => {
-  const next = after.find((other) => other.type === 'RoomDestroyed' || (other.type === 'RoomCreated' && !isToTheSecond(other)))
+const movesAfterDestroy = (fact: RecordedFact, following: readonly RecordedFact[]): boolean => {
+  const next = following.find((other) => other.type === 'RoomDestroyed' || (other.type === 'RoomCreated' && !hasSecondPrecision(other)))
   return (
-    isToTheSecond(fact) && next?.type === 'RoomDestroyed' && getEffectiveTime(next).slice(0, 19) === getEffectiveTime(fact).slice(0, 19)
+    hasSecondPrecision(fact) &&
+    next?.type === 'RoomDestroyed' &&
+    getEffectiveTime(next).slice(0, 19) === getEffectiveTime(fact).slice(0, 19)
   )
 }
 
@@ -56,43 +58,46 @@ const permutations = <T>(items: readonly T[]): T[][] =>
     ? [[...items]]
     : items.flatMap((item, i) => permutations([...items.slice(0, i), ...items.slice(i + 1)]).map((rest) => [item, ...rest]))
 
-const fromIn = (fact: RecordedFact): string | undefined => (fact.type === 'OwnerChanged' ? fact.data.from : getReportedOwner(fact))
+const getPreviousOwner = (fact: RecordedFact): string | undefined =>
+  fact.type === 'OwnerChanged' ? fact.data.from : getReportedOwner(fact)
 
 /**
  * Returns the order with the fewest gaps, including a gap to the following facts. Ties are broken at each step by preferring a change
  * that continues the chain, and then by ID.
- * @param open whether the room is open after the changes
+ * @param isOpen whether the room is open after the changes
  */
-const chained = (
+const orderOwnerChanges = (
   changes: readonly RecordedFact[],
-  before: string | undefined,
-  left: readonly RecordedFact[],
-  open: boolean,
+  initialOwner: string | undefined,
+  remaining: readonly RecordedFact[],
+  isOpen: boolean,
 ): RecordedFact[] => {
   // A `RoomCreated` event that moves after `RoomDestroyed` belongs to the next broadcast.
-  const after = left.filter((fact, i) => !(open && waits(fact, left.slice(i + 1))))
-  const next = after.find((fact) => getReportedOwner(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
-  const together = after.filter(
+  const following = remaining.filter((fact, i) => !(isOpen && movesAfterDestroy(fact, remaining.slice(i + 1))))
+  const next = following.find(
+    (fact) => getReportedOwner(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed',
+  )
+  const nextFacts = following.filter(
     (fact) =>
       fact === next || (fact.type === 'OwnerChanged' && next?.type === fact.type && getEffectiveTime(fact) === getEffectiveTime(next)),
   )
-  const rated = permutations(changes).map((facts) => {
-    let owner = before
+  const candidates = permutations(changes).map((facts) => {
+    let owner = initialOwner
     const steps = facts.map((fact) => {
-      const from = fromIn(fact)
+      const from = getPreviousOwner(fact)
       const gap = owner !== undefined && from !== undefined && from !== owner
       owner = getReportedOwner(fact)
       return { gap, id: fact.id }
     })
-    const goesOn =
+    const continuesChain =
       next === undefined ||
       next.type === 'RoomCreated' ||
       getReportedOwner(next) === undefined ||
-      together.some((fact) => [undefined, owner].includes(fromIn(fact)))
-    const gaps = steps.filter(({ gap }) => gap).length + (goesOn ? 0 : 1)
+      nextFacts.some((fact) => [undefined, owner].includes(getPreviousOwner(fact)))
+    const gaps = steps.filter(({ gap }) => gap).length + (continuesChain ? 0 : 1)
     return { facts, gaps, text: steps.map(({ gap, id }) => `${gap ? 1 : 0}${id}`).join('\n') }
   })
-  return rated.toSorted((a, b) => a.gaps - b.gaps || (a.text < b.text ? -1 : 1))[0]!.facts
+  return candidates.toSorted((a, b) => a.gaps - b.gaps || (a.text < b.text ? -1 : 1))[0]!.facts
 }
 
 /**
@@ -123,66 +128,66 @@ export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastR
 
 /** Returns the events in chronological order, each with its broadcast number. */
 export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
-  const todo = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
-    (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || rankOf(a.type) - rankOf(b.type) || (a.id < b.id ? -1 : 1),
+  const queue = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
+    (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || getTypeRank(a.type) - getTypeRank(b.type) || (a.id < b.id ? -1 : 1),
   )
   const steps: ReferenceStep[] = []
   let life = 0
-  let open = false
+  let isOpen = false
   let owner: string | undefined
   let endedAt = ''
   /** @param following the facts that come after this one */
-  const take = (fact: RecordedFact, time: string, following: readonly RecordedFact[] = []): void => {
+  const addStep = (fact: RecordedFact, time: string, following: readonly RecordedFact[] = []): void => {
     const { type } = fact
-    const nothingThere = type === 'RoomObserved' && !fact.data.exists
+    const foundNoRoom = type === 'RoomObserved' && !fact.data.exists
     const begins =
       type === 'RoomCreated' ||
-      (!nothingThere && (life === 0 || (!open && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
+      (!foundNoRoom && (life === 0 || (!isOpen && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
     if (begins) {
-      ;[life, open, owner] = [life + 1, true, undefined]
+      ;[life, isOpen, owner] = [life + 1, true, undefined]
     }
-    steps.push({ fact, time, life, begins, after: life > 0 && !open && !nothingThere })
-    if (open) {
+    steps.push({ fact, time, life, begins, after: life > 0 && !isOpen && !foundNoRoom })
+    if (isOpen) {
       owner = getReportedOwner(fact) ?? owner
     }
-    if (type === 'RoomDestroyed' && open) {
-      ;[open, endedAt] = [false, time]
+    if (type === 'RoomDestroyed' && isOpen) {
+      ;[isOpen, endedAt] = [false, time]
     }
   }
-  let parked: RecordedFact[] = []
-  while (todo.length > 0) {
-    const tied = todo.filter(
+  let deferredCreates: RecordedFact[] = []
+  while (queue.length > 0) {
+    const tiedChanges = queue.filter(
       (fact, i) =>
         fact.type === 'OwnerChanged' &&
-        getEffectiveTime(fact) === getEffectiveTime(todo[0]!) &&
-        todo.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
+        getEffectiveTime(fact) === getEffectiveTime(queue[0]!) &&
+        queue.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
     )
-    if (tied.length > 1) {
-      for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0)) {
-        take(fact, getEffectiveTime(fact), todo)
+    if (tiedChanges.length > 1) {
+      for (const fact of orderOwnerChanges(queue.splice(0, tiedChanges.length), isOpen ? owner : undefined, queue, isOpen || life === 0)) {
+        addStep(fact, getEffectiveTime(fact), queue)
       }
       continue
     }
-    const fact = todo.shift()!
-    if (open && waits(fact, todo)) {
-      parked.push(fact)
+    const fact = queue.shift()!
+    if (isOpen && movesAfterDestroy(fact, queue)) {
+      deferredCreates.push(fact)
       continue
     }
-    take(fact, getEffectiveTime(fact), todo)
+    addStep(fact, getEffectiveTime(fact), queue)
     if (fact.type !== 'RoomDestroyed') {
       continue
     }
-    const [first, ...others] = parked
-    parked = []
+    const [first, ...others] = deferredCreates
+    deferredCreates = []
     if (first) {
-      take(first, getEffectiveTime(fact))
+      addStep(first, getEffectiveTime(fact))
     }
     // The first re-created room may be destroyed in the same second. The remaining `RoomCreated` events then move after that point.
     for (const other of others) {
-      if (waits(other, todo)) {
-        parked.push(other)
+      if (movesAfterDestroy(other, queue)) {
+        deferredCreates.push(other)
       } else {
-        take(other, getEffectiveTime(fact))
+        addStep(other, getEffectiveTime(fact))
       }
     }
   }

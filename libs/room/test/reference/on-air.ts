@@ -25,9 +25,9 @@ export interface Interval {
 
 type PeriodEnd = Pick<ReferencePeriod, 'until' | 'untilWithin' | 'endedBy'>
 
-const timeOf = (event: OnAirEvent): string => event.metadata.occurredAt
+const getTime = (event: OnAirEvent): string => event.metadata.occurredAt
 const isFromCheck = (event: OnAirEvent): boolean => event.metadata.source === 'reconciliation'
-const latestOf = (...times: readonly (string | null | undefined)[]): string | null =>
+const getLatestTime = (...times: readonly (string | null | undefined)[]): string | null =>
   times
     .filter((time) => typeof time === 'string')
     .toSorted()
@@ -42,8 +42,8 @@ const findLastReport = (events: readonly OnAirEvent[], seat: number): OnAirEvent
  * after the seat was last reported or checked.
  */
 const getCheckBounds = (life: ReferenceBroadcast, check: OnAirEvent, earlier: readonly OnAirEvent[], seat: number): ReferenceBounds => ({
-  after: latestOf(getEarliestStart(life), check.metadata.occurredAfter, findLastReport(earlier, seat)?.metadata.occurredAt),
-  by: timeOf(check),
+  after: getLatestTime(getEarliestStart(life), check.metadata.occurredAfter, findLastReport(earlier, seat)?.metadata.occurredAt),
+  by: getTime(check),
 })
 
 /** A life starts with free seats. A seat that an event does not list is unchanged, unless its holder moves to another seat. */
@@ -70,8 +70,8 @@ const isOnline = (life: ReferenceBroadcast, events: readonly OnAirEvent[], accou
       return false
     }
     return isFromCheck(event)
-      ? (getCheckBounds(life, event, earlier, seat.index).after ?? '') >= timeOf(report)
-      : timeOf(event) > timeOf(report)
+      ? (getCheckBounds(life, event, earlier, seat.index).after ?? '') >= getTime(report)
+      : getTime(event) > getTime(report)
   })
 }
 
@@ -80,8 +80,8 @@ const selectEvents = (life: ReferenceBroadcast, events: readonly OnAirEvent[]): 
   const start = getEarliestStart(life) ?? ''
   const end = life.endedAt ?? life.endedWithin?.by
   return [...new Map(events.map((event) => [event.id, event])).values()]
-    .filter((event) => timeOf(event) >= start && (end === undefined || timeOf(event) < end))
-    .toSorted((a, b) => timeOf(a).localeCompare(timeOf(b)) || a.type.localeCompare(b.type))
+    .filter((event) => getTime(event) >= start && (end === undefined || getTime(event) < end))
+    .toSorted((a, b) => getTime(a).localeCompare(getTime(b)) || a.type.localeCompare(b.type))
 }
 
 const endByEvent = (
@@ -91,16 +91,16 @@ const endByEvent = (
   seat: number,
   since: string,
 ): PeriodEnd => {
-  const by = timeOf(event)
+  const by = getTime(event)
   if (isFromCheck(event)) {
-    const after = latestOf(since, getCheckBounds(life, event, earlier, seat).after)
+    const after = getLatestTime(since, getCheckBounds(life, event, earlier, seat).after)
     return { until: null, untilWithin: { after, by }, endedBy: 'reconciliation' }
   }
   if (event.type === 'SeatsChanged') {
     return { until: by, endedBy: 'left-seat' }
   }
   if (event.data.cause === 'HeartbeatInterrupt') {
-    const after = latestOf(since, new Date(Date.parse(by) - 110_000).toISOString())
+    const after = getLatestTime(since, new Date(Date.parse(by) - 110_000).toISOString())
     return { until: null, untilWithin: { after, by }, endedBy: 'offline' }
   }
   return { until: by, endedBy: 'offline' }
@@ -108,7 +108,7 @@ const endByEvent = (
 
 const endWithLife = ({ status, endedAt, endedWithin }: ReferenceBroadcast, since: string): PeriodEnd => {
   if (endedWithin) {
-    return { until: null, untilWithin: { after: latestOf(since, endedWithin.after), by: endedWithin.by }, endedBy: 'room-ended' }
+    return { until: null, untilWithin: { after: getLatestTime(since, endedWithin.after), by: endedWithin.by }, endedBy: 'room-ended' }
   }
   return { until: endedAt, endedBy: status === 'ended' ? 'room-ended' : null }
 }
@@ -128,7 +128,7 @@ export const referencePeriods = (life: ReferenceBroadcast, allEvents: readonly O
         return []
       }
       const event = events[first]!
-      const since = timeOf(event)
+      const since = getTime(event)
       const start = isFromCheck(event) ? { since: null, sinceWithin: getCheckBounds(life, event, events.slice(0, first), seat) } : { since }
       const last = accountsOnAir.findIndex((other, position) => position > first && other !== account)
       const end = last < 0 ? endWithLife(life, since) : endByEvent(life, events[last]!, events.slice(0, last), seat, since)

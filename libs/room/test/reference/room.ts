@@ -24,16 +24,17 @@ export interface ReferenceUncertainty {
 
 export const getInfoFromFact = (fact: RecordedFact): Record<string, unknown> => {
   const { data } = fact
-  const told: object = ('lastInfo' in data ? data.lastInfo : 'info' in data ? data.info : undefined) ?? {}
-  const { owner: _, viewCount: __, ...info } = told as Record<string, unknown>
+  const reportedInfo: object = ('lastInfo' in data ? data.lastInfo : 'info' in data ? data.info : undefined) ?? {}
+  const { owner: _, viewCount: __, ...info } = reportedInfo as Record<string, unknown>
   return info
 }
 /** True if a fact reports the room's state but not when that state began. */
 export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomDestroyed' || type === 'RoomObserved' || metadata.source === 'reconciliation'
 
-const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-const inside = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean => (after === null || at > after) && at < by
+const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+const isWithinBounds = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
+  (after === null || at > after) && at < by
 
 /** Returns the room that results from the facts. With `at`, returns the room at that time and its uncertain fields. */
 export const referenceRoom = (
@@ -41,8 +42,8 @@ export const referenceRoom = (
   at?: string,
 ): { room: ReferenceRoom; lacks: ReferenceUncertainty[] } | undefined => {
   const steps = buildSteps(facts)
-  const seen = steps.filter(({ time }) => at === undefined || time <= at)
-  const room = roomOf(seen)
+  const pastSteps = steps.filter(({ time }) => at === undefined || time <= at)
+  const room = buildRoom(pastSteps)
   if (!room) {
     return undefined
   }
@@ -52,10 +53,10 @@ export const referenceRoom = (
   const items = buildTrailItems(steps)
   const lacks = [
     ...findUncertainStatus(steps),
-    ...lacksOfOwner(items, steps, room),
+    ...findUncertainOwner(items, steps, room),
     ...findUnnamedOwner(items, steps, room),
-    ...lacksOfInfo(steps, room.life),
-  ].filter((lack) => inside(at, lack))
+    ...findUncertainInfo(steps, room.life),
+  ].filter((uncertainty) => isWithinBounds(at, uncertainty))
   for (const { field } of lacks) {
     if (field === 'status') {
       room.status = null
@@ -66,14 +67,14 @@ export const referenceRoom = (
     }
   }
   // If the vendor's clock is ahead, a callback may date an owner change after the check that saw it. The callback's time wins.
-  const begun = items.findLast(({ life, since, sinceWithin }) => life === room.life && (since ?? sinceWithin!.by) <= at)
+  const currentItem = items.findLast(({ life, since, sinceWithin }) => life === room.life && (since ?? sinceWithin!.by) <= at)
   if (!lacks.some(({ field }) => field === 'owner')) {
-    room.owner = begun?.to ?? null
+    room.owner = currentItem?.to ?? null
   }
   return { room, lacks }
 }
 
-const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
+const buildRoom = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
   let room: ReferenceRoom | undefined
   for (const { fact, time, life, begins, after } of steps) {
     if (begins) {
@@ -114,7 +115,9 @@ const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
     }
     if (fact.type === 'RoomAdminsChanged') {
       const { admins, change } = fact.data
-      room.admins = [...new Set([...room.admins.filter((one) => !admins.includes(one)), ...(change === 'add' ? admins : [])])].toSorted()
+      room.admins = [
+        ...new Set([...room.admins.filter((admin) => !admins.includes(admin)), ...(change === 'add' ? admins : [])]),
+      ].toSorted()
     }
     if (fact.type === 'RoomDestroyed') {
       Object.assign(room, { status: 'destroyed', destroyedAt: time, cause: fact.data.cause })
@@ -123,7 +126,7 @@ const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
   return room
 }
 
-const effective = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
+const getEffectiveSteps = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
   steps.filter(({ fact, life, after }) => life > 0 && !after && !(fact.type === 'RoomObserved' && !fact.data.exists))
 
 /**
@@ -131,9 +134,9 @@ const effective = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
  * after it was last known to be gone.
  */
 const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
-  effective(steps).flatMap((step, index, all): ReferenceUncertainty[] => {
+  getEffectiveSteps(steps).flatMap((step, index, effectiveSteps): ReferenceUncertainty[] => {
     const { fact, time, life, begins } = step
-    const last = all[index - 1]
+    const last = effectiveSteps[index - 1]
     // The previous broadcast's destroy callback was lost.
     if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
@@ -148,14 +151,25 @@ const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertai
     if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') {
       return []
     }
-    const alive = effective(before).findLast((step) => step.life === life)
-    return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive ? getLowerBound(step, alive.time) : null, by: time }]
+    const lastActiveStep = getEffectiveSteps(before).findLast((step) => step.life === life)
+    return [
+      {
+        field: 'status',
+        candidates: ['active', 'destroyed'],
+        after: lastActiveStep ? getLowerBound(step, lastActiveStep.time) : null,
+        by: time,
+      },
+    ]
   })
 
 export const findLastAbsence = (steps: readonly ReferenceStep[]): string | null =>
   steps.findLast(({ fact }) => fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists))?.time ?? null
 
-const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly ReferenceStep[], room: ReferenceRoom): ReferenceUncertainty[] =>
+const findUncertainOwner = (
+  items: readonly ReferenceTrailItem[],
+  steps: readonly ReferenceStep[],
+  room: ReferenceRoom,
+): ReferenceUncertainty[] =>
   items.flatMap((item, i): ReferenceUncertainty[] => {
     if (!item.sinceWithin) {
       return []
@@ -164,40 +178,42 @@ const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly Refe
     if (item.life === room.life) {
       return [{ field: 'owner', candidates: [...(before?.life === item.life ? [before.to] : []), item.to], ...item.sinceWithin }]
     }
-    const begin = steps.find(({ begins, life }) => begins && life === item.life)!
-    const again = item.life === room.life + 1 && begin.fact.type !== 'RoomCreated' && before?.life !== item.life
-    return again && item.to !== room.owner
+    const firstStep = steps.find(({ begins, life }) => begins && life === item.life)!
+    const hasReappeared = item.life === room.life + 1 && firstStep.fact.type !== 'RoomCreated' && before?.life !== item.life
+    return hasReappeared && item.to !== room.owner
       ? [{ field: 'owner', candidates: [...(room.owner === null ? [] : [room.owner]), item.to], ...item.sinceWithin }]
       : []
   })
 
-/** Covers a room that was re-created without a `RoomCreated` event, when no event reports its first owner. */
+/** Finds the period of uncertain ownership for a room re-created without `RoomCreated`, if no event reports its first owner. */
 const findUnnamedOwner = (
   items: readonly ReferenceTrailItem[],
   steps: readonly ReferenceStep[],
   room: ReferenceRoom,
 ): ReferenceUncertainty[] => {
-  const begin = steps.find(({ begins, life }) => begins && life === room.life + 1)
+  const firstStep = steps.find(({ begins, life }) => begins && life === room.life + 1)
   const firstOwner = items.find(({ life }) => life === room.life + 1)
-  if (!begin || begin.fact.type === 'RoomCreated' || firstOwner?.sinceWithin || room.owner === null) {
+  if (!firstStep || firstStep.fact.type === 'RoomCreated' || firstOwner?.sinceWithin || room.owner === null) {
     return []
   }
-  return [{ field: 'owner', candidates: [room.owner], after: findLastAbsence(steps.slice(0, steps.indexOf(begin))), by: begin.time }]
+  return [
+    { field: 'owner', candidates: [room.owner], after: findLastAbsence(steps.slice(0, steps.indexOf(firstStep))), by: firstStep.time },
+  ]
 }
 
-const lacksOfInfo = (steps: readonly ReferenceStep[], life: number): ReferenceUncertainty[] => {
-  const own = effective(steps).filter((step) => step.life === life)
-  const fields = new Set(own.flatMap(({ fact }) => Object.keys(getInfoFromFact(fact))))
+const findUncertainInfo = (steps: readonly ReferenceStep[], life: number): ReferenceUncertainty[] => {
+  const lifeSteps = getEffectiveSteps(steps).filter((step) => step.life === life)
+  const fields = new Set(lifeSteps.flatMap(({ fact }) => Object.keys(getInfoFromFact(fact))))
   return [...fields].flatMap((field) => {
-    const told = own.filter(({ fact }) => getInfoFromFact(fact)[field] !== undefined)
-    return told.flatMap((step, i): ReferenceUncertainty[] => {
-      const before = told[i - 1]
-      const [was, is] = [before && getInfoFromFact(before.fact)[field], getInfoFromFact(step.fact)[field]]
-      if (!before || !reportsStateOnly(step.fact) || same(was, is)) {
+    const reports = lifeSteps.filter(({ fact }) => getInfoFromFact(fact)[field] !== undefined)
+    return reports.flatMap((step, i): ReferenceUncertainty[] => {
+      const before = reports[i - 1]
+      const [oldValue, newValue] = [before && getInfoFromFact(before.fact)[field], getInfoFromFact(step.fact)[field]]
+      if (!before || !reportsStateOnly(step.fact) || isEqual(oldValue, newValue)) {
         return []
       }
       const after = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
-      return [{ field, candidates: [was, is], after, by: step.time }]
+      return [{ field, candidates: [oldValue, newValue], after, by: step.time }]
     })
   })
 }
