@@ -25,17 +25,17 @@ needing(['chromium'], 'console access control', () => {
     })
 
     const open = (secret: string, path?: string) => openConsole(setup.browser, { url: setup.world.url, secret }, path)
-    const links = (page: Page) => page.getByRole('navigation').getByRole('link').allTextContents()
+    const readMenuLinks = (page: Page) => page.getByRole('navigation').getByRole('link').allTextContents()
     const recordDenials = (page: Page) => {
-      const denied: string[] = []
-      page.on('response', (response) => response.status() === 403 && denied.push(response.url()))
-      return denied
+      const deniedUrls: string[] = []
+      page.on('response', (response) => response.status() === 403 && deniedUrls.push(response.url()))
+      return deniedUrls
     }
 
     it('limits a read-only key to the Overview, Rooms, Broadcasts, and Operations pages, with no command buttons', async () => {
       const page = await open(readOnlyKey)
-      const denied = recordDenials(page)
-      expect(await links(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
+      const deniedUrls = recordDenials(page)
+      expect(await readMenuLinks(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
       await page.getByRole('region', { name: 'Failed operations' }).waitFor()
       expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Failed operations', 'Live now'])
       await page.getByRole('link', { name: 'Seen by few' }).click()
@@ -44,13 +44,13 @@ needing(['chromium'], 'console access control', () => {
       for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor']) {
         expect([name, await page.getByRole('button', { name, exact: true }).count()]).toEqual([name, 0])
       }
-      expect(denied).toEqual([])
+      expect(deniedUrls).toEqual([])
       await page.close()
     })
 
     it('names the missing scope on a forbidden page without calling the API', async () => {
       const page = await open(readOnlyKey)
-      const denied = recordDenials(page)
+      const deniedUrls = recordDenials(page)
       const scopes = {
         callbacks: 'admin',
         health: 'admin',
@@ -65,7 +65,7 @@ needing(['chromium'], 'console access control', () => {
         await page.getByText('You do not have permission to do this').waitFor()
         await page.getByText(`This requires the ${scope} scope.`).waitFor()
       }
-      expect(denied).toEqual([])
+      expect(deniedUrls).toEqual([])
       await page.close()
     })
 
@@ -82,16 +82,16 @@ needing(['chromium'], 'console access control', () => {
 
     it('opens the Audit page for an audit-only key without making requests that need other scopes', async () => {
       const page = await open(auditKey)
-      const denied = recordDenials(page)
+      const deniedUrls = recordDenials(page)
       await page.waitForURL('**/audit')
       // A number in the menu is the count of anomalies.
-      expect((await links(page)).filter((name) => !/^\d+$/.test(name))).toEqual(['Audit'])
+      expect((await readMenuLinks(page)).filter((name) => !/^\d+$/.test(name))).toEqual(['Audit'])
       await page.getByRole('link', { name: 'Anomalies', exact: true }).click()
       await page
         .getByText('No anomalies need review.')
         .or(page.getByRole('table', { name: 'Anomalies' }))
         .waitFor()
-      expect(denied).toEqual([])
+      expect(deniedUrls).toEqual([])
       await page.close()
     })
 

@@ -84,19 +84,19 @@ needing(['chromium'], 'the Audit page', () => {
       const integrity = page.getByRole('region', { name: 'Verify without this service' })
       const files = { 'Download key': 'key.txt', 'Download checkpoint': 'checkpoint.txt', 'Download verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
-        const [saved] = await Promise.all([
+        const [download] = await Promise.all([
           page.waitForEvent('download'),
           integrity.locator('a, button').getByText(name, { exact: true }).click(),
         ])
-        expect(saved.suggestedFilename()).toBe(file)
+        expect(download.suggestedFilename()).toBe(file)
       }
     })
 
     it('lists the possible owners and marks the timeline when the owner is unknown', async () => {
       const { items } = (await setup.world.api('get', `/v1/rooms/${roomId}/owners`)).body
       const { after, by } = items.find(({ link }: { link: string }) => link === 'inferred').sinceWithin
-      const between = new Date((Date.parse(after) + Date.parse(by)) / 2).toISOString()
-      const page = await lookUpOwner(between)
+      const midpoint = new Date((Date.parse(after) + Date.parse(by)) / 2).toISOString()
+      const page = await lookUpOwner(midpoint)
       await page.getByText('is unknown: it was anna or ben, or somebody in between whom nobody reported.').first().waitFor()
       await page.getByRole('link', { name: 'View room details' }).click()
       await page
@@ -165,7 +165,7 @@ needing(['chromium'], 'the Audit page', () => {
       )
     })
 
-    it('shows the same owner as both the API and the printable report for 20 lookups, even if callbacks were lost or late', async () => {
+    it('shows the same owner as the API and the printable report in 20 lookups, even if callbacks were lost or late', async () => {
       const { world } = setup
       const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
       await create('found').set('Prefer', 'wait=10').expect(200)
@@ -184,34 +184,34 @@ needing(['chromium'], 'the Audit page', () => {
         () => owners('late'),
         ({ items }) => items.length === 3 && items[2].until !== null,
       )
-      const boundaryTimesOf = async (room: string): Promise<string[]> => {
+      const getBoundaryTimes = async (room: string): Promise<string[]> => {
         const { items } = await owners(room)
-        const known = items.flatMap(({ since, sinceWithin, until, untilWithin }: Interval) =>
+        const boundaries = items.flatMap(({ since, sinceWithin, until, untilWithin }: Interval) =>
           [since, sinceWithin?.after, sinceWithin?.by, until, untilWithin?.by].filter(Boolean),
         )
-        const times = known.map((time: string) => Date.parse(time))
+        const times = boundaries.map((time: string) => Date.parse(time))
         return [...new Set<number>([Math.min(...times) - 5000, ...times, ...times.map((time: number) => time - 1)])].map((time) =>
           new Date(time).toISOString(),
         )
       }
       const rooms = [roomId, 'found', 'late', 'nowhere']
-      const lookups = (
-        await Promise.all(rooms.slice(0, 3).map(async (room) => (await boundaryTimesOf(room)).map((at) => ({ room, at }))))
+      const allLookups = (
+        await Promise.all(rooms.slice(0, 3).map(async (room) => (await getBoundaryTimes(room)).map((at) => ({ room, at }))))
       ).flat()
-      const questions = [...lookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
-      expect(questions).toHaveLength(20)
+      const lookups = [...allLookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
+      expect(lookups).toHaveLength(20)
       const page = await openConsole(setup.browser, world, '/audit')
       const errors: string[] = []
       page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
-      for (const { room, at } of questions) {
+      for (const { room, at } of lookups) {
         await form.getByLabel('Room').fill(room)
         await form.getByLabel('Date and time').fill(at)
-        const [result] = await Promise.all([
+        const [response] = await Promise.all([
           page.waitForResponse((response) => response.url().includes('/v1/audit/owner')),
           form.getByRole('button', { name: 'Find' }).click(),
         ])
-        const zone = new URL(result.url()).searchParams.get('zone')!
+        const zone = new URL(response.url()).searchParams.get('zone')!
         const { sentence } = (await world.api('get', '/v1/audit/owner').query({ roomId: room, at, zone })).body
         await page.getByRole('status').getByText(sentence, { exact: true }).waitFor()
         const report = await world.api('get', '/v1/audit/report').query({ roomId: room, at, zone })

@@ -9,24 +9,24 @@ import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { getSubmitButton, openConsole } from './console.js'
 
-const path = '/ledger'
+const basePath = '/ledger'
 
 /**
  * Starts a proxy that strips the base path, like nginx with `location /ledger/ { proxy_pass http://service/; }`. It records any
  * request outside that path and responds with 404.
  */
-const startProxy = async (target: () => string) => {
+const startProxy = async (getTargetUrl: () => string) => {
   const strayRequests: string[] = []
   const server = createServer((incoming, outgoing) => {
-    const [, rest] = new RegExp(`^${path}(?=[/?]|$)(.*)$`).exec(incoming.url!) ?? []
-    if (rest === undefined) {
+    const [, strippedPath] = new RegExp(`^${basePath}(?=[/?]|$)(.*)$`).exec(incoming.url!) ?? []
+    if (strippedPath === undefined) {
       strayRequests.push(incoming.url!)
       return void outgoing.writeHead(404).end()
     }
-    const { host } = new URL(target())
+    const { host } = new URL(getTargetUrl())
     const { method, headers } = incoming
     const upstream = request(
-      target() + (rest.startsWith('/') ? rest : `/${rest}`),
+      getTargetUrl() + (strippedPath.startsWith('/') ? strippedPath : `/${strippedPath}`),
       { method, headers: { ...headers, host } },
       (response) => {
         outgoing.writeHead(response.statusCode!, response.headers)
@@ -39,7 +39,7 @@ const startProxy = async (target: () => string) => {
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`,
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${basePath}`,
     elsewhere: strayRequests,
     close: async () => {
       server.closeAllConnections()
@@ -66,7 +66,7 @@ needing(['chromium'], 'the console under a base path', () => {
       await world.close()
       await issuer.close()
     })
-    const open = (at: string) => openConsole(browser, { url: proxy.url, secret: world.secret }, at)
+    const open = (path: string) => openConsole(browser, { url: proxy.url, secret: world.secret }, path)
 
     it('keeps all requests and links under the base path', async () => {
       const page = await open('')
@@ -89,7 +89,7 @@ needing(['chromium'], 'the console under a base path', () => {
       const links = await page.evaluate<string[]>(`[...document.querySelectorAll('a[href]:not([href^="#"])')].map(({ href }) => href)`)
       expect(links.length).toBeGreaterThan(8)
       expect(links.filter((link) => !link.startsWith(`${proxy.url}/`))).toEqual([])
-      expect(await page.context().cookies(`${proxy.url}/v1/rooms`)).toMatchObject([{ path, httpOnly: true }])
+      expect(await page.context().cookies(`${proxy.url}/v1/rooms`)).toMatchObject([{ path: basePath, httpOnly: true }])
       expect(await page.context().cookies(new URL(proxy.url).origin)).toEqual([])
       expect(proxy.elsewhere).toEqual([])
     })

@@ -9,21 +9,21 @@ import { codeOf, startForeign } from '../support/how-to.js'
 import { needing } from '../support/needing.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-type Line = Readonly<Record<string, string>>
-type By = 'owner' | 'room' | 'day'
+type CsvRow = Readonly<Record<string, string>>
+type Grouping = 'owner' | 'room' | 'day'
 /** The columns of a totals table, after the first. */
 const figures = ['seconds', 'onAirSeconds', 'broadcasts', 'viewers', 'giftsSent', 'giftCoins', 'likes'] as const
 type Figure = (typeof figures)[number]
 
-interface Question {
+interface AnalyticsCase {
   readonly text: string
   /** The grouping, row, and column that hold the result. Without a key, the result is in the total row. */
-  readonly by: By
+  readonly by: Grouping
   readonly key?: string
   readonly figure: Figure
   readonly sql: string
   /** Calculates the result from the rows of the CSV export. */
-  readonly csv: (lines: readonly Line[]) => number
+  readonly csv: (lines: readonly CsvRow[]) => number
 }
 
 const now = Date.now()
@@ -31,37 +31,37 @@ const now = Date.now()
  * Simulates unreliable delivery: every callback arrives twice, and every second one arrives late. The first broadcast's destroy
  * callback is lost, and its last event is an update one hour after the start.
  */
-const withUnreliableDelivery = ([begin, ...rest]: readonly string[]): readonly string[] => {
-  const others = rest.toSpliced(
+const withUnreliableDelivery = ([firstLine, ...rest]: readonly string[]): readonly string[] => {
+  const deliveredLines = rest.toSpliced(
     rest.findIndex((line) => line.includes('Live.CallbackAfterDestroyRoom')),
     1,
   )
-  const { body } = JSON.parse(begin!) as { readonly body: { readonly EventTime: number } }
+  const { body } = JSON.parse(firstLine!) as { readonly body: { readonly EventTime: number } }
   const update = { ...body, CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: body.EventTime + 3_600_000 }
-  const [late, onTime] = [1, 0].map((parity) => others.filter((_, index) => index % 2 === parity))
-  return [begin!, JSON.stringify({ body: update }), ...onTime!, ...late!].flatMap((line) => [line, line])
+  const [late, onTime] = [1, 0].map((parity) => deliveredLines.filter((_, index) => index % 2 === parity))
+  return [firstLine!, JSON.stringify({ body: update }), ...onTime!, ...late!].flatMap((line) => [line, line])
 }
 const fourDaysAgo = new Date(now - 4 * 86_400_000).toISOString().slice(0, 10)
-const sum = (lines: readonly Line[], valueOf: (line: Line) => unknown): number =>
-  lines.reduce((total, line) => total + Number(valueOf(line) ?? 0), 0)
+const sum = (lines: readonly CsvRow[], getValue: (line: CsvRow) => unknown): number =>
+  lines.reduce((total, line) => total + Number(getValue(line) ?? 0), 0)
 /** Extracts the seconds for which an account owned a broadcast from a column such as `maya: 3600; ben: 60`. */
-const ownedBy = (account: string) => (line: Line) => new RegExp(`(?:^|; )${account}: (\\d+)`).exec(line['owners']!)?.[1]
+const secondsOwnedBy = (account: string) => (line: CsvRow) => new RegExp(`(?:^|; )${account}: (\\d+)`).exec(line['owners']!)?.[1]
 /** A broadcast's statistics count toward the account that owned it the longest. */
-const ledBy = (account: string) => (line: Line) => Number(ownedBy(account)(line) ?? 0) > Number(line['seconds']) / 2
+const isMostlyOwnedBy = (account: string) => (line: CsvRow) => Number(secondsOwnedBy(account)(line) ?? 0) > Number(line['seconds']) / 2
 
-const secondsOn = (day: string, since: string, until: string): number => {
-  const begin = Date.parse(day)
-  return Math.max(0, Math.min(begin + 86_400_000, Date.parse(until)) - Math.max(begin, Date.parse(since))) / 1000
+const countSecondsOnDay = (day: string, since: string, until: string): number => {
+  const dayStart = Date.parse(day)
+  return Math.max(0, Math.min(dayStart + 86_400_000, Date.parse(until)) - Math.max(dayStart, Date.parse(since))) / 1000
 }
 
-const questions: readonly Question[] = [
+const analyticsCases: readonly AnalyticsCase[] = [
   {
     text: "How long were maya's rooms open?",
     by: 'owner',
     key: 'maya',
     figure: 'seconds',
     sql: "SELECT sum(seconds) FROM broadcast_owners WHERE account = 'maya'",
-    csv: (lines) => sum(lines, ownedBy('maya')),
+    csv: (lines) => sum(lines, secondsOwnedBy('maya')),
   },
   {
     text: 'How long was dora on air, as a host or a co-host?',
@@ -77,7 +77,7 @@ const questions: readonly Question[] = [
     key: 'ben',
     figure: 'broadcasts',
     sql: "SELECT count(DISTINCT (room, life)) FROM broadcast_owners WHERE account = 'ben'",
-    csv: (lines) => lines.filter(ownedBy('ben')).length,
+    csv: (lines) => lines.filter(secondsOwnedBy('ben')).length,
   },
   {
     text: "How many people watched maya's broadcasts?",
@@ -85,7 +85,7 @@ const questions: readonly Question[] = [
     key: 'maya',
     figure: 'viewers',
     sql: "SELECT sum(viewers) FROM broadcasts WHERE owner = 'maya'",
-    csv: (lines) => sum(lines.filter(ledBy('maya')), ({ viewers }) => viewers),
+    csv: (lines) => sum(lines.filter(isMostlyOwnedBy('maya')), ({ viewers }) => viewers),
   },
   {
     text: 'How many gift coins did dora receive?',
@@ -93,7 +93,7 @@ const questions: readonly Question[] = [
     key: 'dora',
     figure: 'giftCoins',
     sql: "SELECT sum(gift_coins) FROM broadcasts WHERE owner = 'dora'",
-    csv: (lines) => sum(lines.filter(ledBy('dora')), ({ giftCoins }) => giftCoins),
+    csv: (lines) => sum(lines.filter(isMostlyOwnedBy('dora')), ({ giftCoins }) => giftCoins),
   },
   {
     text: 'How long was open-stage open?',
@@ -142,7 +142,7 @@ const questions: readonly Question[] = [
     sql: `SELECT sum(extract(epoch FROM least(ended, day + INTERVAL 1 DAY) - greatest(started, day)))
       FROM broadcasts CROSS JOIN (SELECT TIMESTAMPTZ '${fourDaysAgo}T00:00:00Z' AS day) AS asked
       WHERE started < day + INTERVAL 1 DAY AND ended > day`,
-    csv: (lines) => sum(lines, ({ startedAt, endedAt, endedAfter }) => secondsOn(fourDaysAgo, startedAt!, endedAt! || endedAfter!)),
+    csv: (lines) => sum(lines, ({ startedAt, endedAt, endedAfter }) => countSecondsOnDay(fourDaysAgo, startedAt!, endedAt! || endedAfter!)),
   },
   {
     text: 'How many people watched four days ago?',
@@ -161,18 +161,18 @@ const questions: readonly Question[] = [
 needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
   const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true' })
   let directory: string
-  let lines: readonly Line[]
+  let csvRows: readonly CsvRow[]
   let page: Page
   /** The rows of each totals table, keyed by their first cell. */
-  const tables = new Map<By, ReadonlyMap<string, readonly string[]>>()
+  const tables = new Map<Grouping, ReadonlyMap<string, readonly string[]>>()
 
-  const readTable = async (by: By, label: string): Promise<void> => {
+  const readTable = async (by: Grouping, label: string): Promise<void> => {
     const table = page.getByRole('table', { name: label })
     await table.getByText('Total').waitFor()
     const rows = await table
       .locator('tbody tr')
-      .evaluateAll((all) =>
-        all.map((row) => [...row.children].map((cell) => cell.querySelector('time')?.getAttribute('datetime') ?? cell.textContent)),
+      .evaluateAll((rowElements) =>
+        rowElements.map((row) => [...row.children].map((cell) => cell.querySelector('time')?.getAttribute('datetime') ?? cell.textContent)),
       )
     tables.set(by, new Map(rows.map((cells) => [cells[0]!, cells])))
   }
@@ -188,7 +188,7 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
       .trim()
       .split('\r\n')
       .map((line) => line.split(','))
-    lines = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
+    csvRows = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
     await writeFile(join(directory, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
@@ -206,25 +206,25 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
   })
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  it.each(questions)(
+  it.each(analyticsCases)(
     'returns the same result in the API, the CSV export, the warehouse, and the console for "$text"',
     async ({ by, key, figure, sql, csv }) => {
       const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
-      const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
-      const result = sums.reduce((total, item) => total + Number(item[figure]), 0)
+      const totals = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
+      const result = totals.reduce((total, item) => total + Number(item[figure]), 0)
       expect(result).toBeGreaterThan(0)
 
-      const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
-      const name =
+      const warehouseOutput = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
+      const rowLabel =
         key === undefined
           ? 'Total'
           : by === 'day'
             ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
             : key
-      const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
+      const cell = tables.get(by)!.get(rowLabel)![1 + figures.indexOf(figure)]!.replace('at least ', '')
       // A duration is displayed in whole minutes, so use its exact value, such as `PT5400S`.
-      const onScreen = Number(cell.replaceAll(/^PT|S$|,/g, ''))
-      expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
+      const consoleValue = Number(cell.replaceAll(/^PT|S$|,/g, ''))
+      expect({ csv: csv(csvRows), warehouse: Number(warehouseOutput), console: consoleValue }).toEqual({
         csv: result,
         warehouse: result,
         console: result,

@@ -6,13 +6,13 @@ import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
-const hour = 3_600_000
+const hourMs = 3_600_000
 
 /** Returns the text of every cell in a table's body. */
-const rowsOf = (table: Locator): Promise<string[][]> =>
+const readRows = (table: Locator): Promise<string[][]> =>
   table.locator('tbody tr:not(.gap)').evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)))
 /** Returns the exact durations in a table of totals, in seconds. An unknown duration is left out. */
-const secondsOf = async (table: Locator): Promise<number[]> => {
+const readSeconds = async (table: Locator): Promise<number[]> => {
   const durations = await table.locator('tbody time').evaluateAll((times) => times.map((time) => time.getAttribute('datetime')!))
   return durations.map((duration) => Number(duration.slice('PT'.length, -1)))
 }
@@ -27,17 +27,25 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       const now = Date.now()
       await world.api('post', '/v1/callbacks/import').send({ lines: createDemoCallbacks(now) })
       // The first broadcast's destroy callback is lost. Its last event is an update one hour after the start.
-      const create = (daysAgo: number) => ({
+      const buildCreateBody = (daysAgo: number) => ({
         CallbackCommand: 'Live.CallbackAfterCreateRoom',
-        EventTime: now - daysAgo * 24 * hour,
+        EventTime: now - daysAgo * 24 * hourMs,
         RoomInfo: { RoomId: 'lost', Owner_Account: 'emil' },
       })
-      await world.callback(create(20)).expect(200)
+      await world.callback(buildCreateBody(20)).expect(200)
       await world
-        .callback({ ...create(20), CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: now - 20 * 24 * hour + hour })
+        .callback({
+          ...buildCreateBody(20),
+          CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
+          EventTime: now - 20 * 24 * hourMs + hourMs,
+        })
         .expect(200)
-      await world.callback(create(19)).expect(200)
-      await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', EventTime: now - 19 * 24 * hour + 600_500, RoomId: 'lost' })
+      await world.callback(buildCreateBody(19)).expect(200)
+      await world.callback({
+        CallbackCommand: 'Live.CallbackAfterDestroyRoom',
+        EventTime: now - 19 * 24 * hourMs + 600_500,
+        RoomId: 'lost',
+      })
       await eventually(
         async () => (await world.api('get', '/v1/broadcasts?owner=emil&status=ended')).body.items,
         (items) => items?.length === 2,
@@ -54,17 +62,18 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       await page.setViewportSize({ width: 1440, height: 4000 })
       await tables[1]!.getByText('Total').waitFor()
       for (const table of tables) {
-        const rows = await rowsOf(table)
-        const [total, parts] = [rows.at(-1)!, rows.slice(0, -1)]
-        const known = (cell: string) => cell.replace('at least ', '').replace('unknown', '0')
-        const sum = (column: number, read: (text: string) => number) => parts.reduce((all, row) => all + read(known(row[column]!)), 0)
+        const rows = await readRows(table)
+        const [total, detailRows] = [rows.at(-1)!, rows.slice(0, -1)]
+        const toKnownValue = (cell: string) => cell.replace('at least ', '').replace('unknown', '0')
+        const sum = (column: number, parse: (text: string) => number) =>
+          detailRows.reduce((subtotal, row) => subtotal + parse(toKnownValue(row[column]!)), 0)
         expect(total[1]).toBe('at least 21 h 42 min')
-        const seconds = await secondsOf(table)
-        expect([seconds.pop(), seconds.reduce((all, part) => all + part)]).toEqual([78_120.5, 78_120.5])
+        const seconds = await readSeconds(table)
+        expect([seconds.pop(), seconds.reduce((subtotal, part) => subtotal + part)]).toEqual([78_120.5, 78_120.5])
         expect(total[3]).toBe('at least 9,164')
         expect(sum(3, parseNumber)).toBe(9164)
       }
-      expect((await rowsOf(owners)).find(([name]) => name === 'emil')).toEqual([
+      expect((await readRows(owners)).find(([name]) => name === 'emil')).toEqual([
         'emil',
         'at least 1 h 10 min',
         '2',
@@ -76,37 +85,37 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
     it('keeps the owner filter in the URL and shows the same totals on the account page', async () => {
       await page.getByLabel('Owner', { exact: true }).fill('maya')
       await page.getByLabel('Group by').selectOption('Room')
-      const rooms = page.getByRole('table', { name: 'By room' })
+      const roomTable = page.getByRole('table', { name: 'By room' })
       await eventually(
-        () => rowsOf(rooms),
+        () => readRows(roomTable),
         (rows) => rows.length === 3,
       )
       const params = new URL(page.url()).searchParams
       expect([params.get('owner'), params.get('by')]).toEqual(['maya', 'room'])
-      const totals = await rowsOf(rooms)
+      const totals = await readRows(roomTable)
       expect(totals.map((row) => row.slice(0, 4))).toEqual([
         ['maya-live', '11 h 35 min', '6', '7,322'],
         ['open-stage', '40 min', '1', '–'],
         ['Total', '12 h 15 min', '7', '7,322'],
       ])
-      const csv = await page
+      const csvPath = await page
         .getByRole('region', { name: 'Broadcasts' })
         .getByRole('link', { name: 'Export broadcasts' })
         .getAttribute('href')
-      expect((await setup.world.api('get', csv!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
+      expect((await setup.world.api('get', csvPath!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
       await page.goto(`${setup.world.url}/accounts/maya`)
       const accountTable = page.getByRole('table', { name: 'Last 30 days' })
       await accountTable.getByText('Total').waitFor()
-      expect(await rowsOf(accountTable)).toEqual(totals)
-      const day = (ago: number) => new Date(Date.now() - ago * 24 * hour).toISOString().slice(0, 10)
-      await page.getByLabel('From', { exact: true }).fill(day(5))
-      await page.getByLabel('To', { exact: true }).fill(day(2))
-      const owned = await eventually(
-        () => rowsOf(page.getByRole('table', { name: 'Rooms owned in this period' })),
+      expect(await readRows(accountTable)).toEqual(totals)
+      const getDateDaysAgo = (days: number) => new Date(Date.now() - days * 24 * hourMs).toISOString().slice(0, 10)
+      await page.getByLabel('From', { exact: true }).fill(getDateDaysAgo(5))
+      await page.getByLabel('To', { exact: true }).fill(getDateDaysAgo(2))
+      const ownedRows = await eventually(
+        () => readRows(page.getByRole('table', { name: 'Rooms owned in this period' })),
         (rows) => rows.length === 3,
       )
       await page.getByRole('region', { name: 'Summary' }).getByText('Rooms2').waitFor()
-      expect(owned.map(([room, , , time]) => [room, time])).toEqual([
+      expect(ownedRows.map(([room, , , time]) => [room, time])).toEqual([
         ['Maya live maya-live', '1 h 34 min'],
         ['Open stage open-stage', '40 minof\u00A01 h 30 min'],
         ['Maya live maya-live', '2 h 14 min'],
@@ -117,7 +126,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       await page.goto(`${setup.world.url}/broadcasts`)
       await page.getByLabel('Period').selectOption('Last 7 days')
       await page.getByRole('region', { name: 'Last 7 days' }).getByText('Show as table').click()
-      expect(await rowsOf(page.getByRole('table', { name: 'Open time per day' }))).toHaveLength(7 + 1)
+      expect(await readRows(page.getByRole('table', { name: 'Open time per day' }))).toHaveLength(7 + 1)
       await page.getByLabel('Period').selectOption('Calendar month')
       await page.getByLabel('Date', { exact: true }).fill('2025-02-12')
       await page.getByRole('region', { name: 'February 2025' }).getByText('1 Feb 2025 – 28 Feb 2025').waitFor()
@@ -148,77 +157,77 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
     })
 
     describe('with more than one page of rooms', () => {
-      const rooms = 120
-      const idOf = (n: number) => `many-${String(n).padStart(3, '0')}`
+      const roomCount = 120
+      const getRoomId = (n: number) => `many-${String(n).padStart(3, '0')}`
       const now = Date.now()
-      const first = () => page.getByRole('table').getByRole('row').nth(1)
+      const getFirstRow = () => page.getByRole('table').getByRole('row').nth(1)
       beforeAll(async () => {
         const { world } = setup
-        const lines = Array.from({ length: rooms }, (_, n) => {
-          const RoomInfo = { RoomId: idOf(n), RoomType: 'Live', Owner_Account: 'many' }
-          return JSON.stringify({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: now - (n + 1) * hour, RoomInfo })
+        const lines = Array.from({ length: roomCount }, (_, n) => {
+          const RoomInfo = { RoomId: getRoomId(n), RoomType: 'Live', Owner_Account: 'many' }
+          return JSON.stringify({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: now - (n + 1) * hourMs, RoomInfo })
         })
         await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)
         await eventually(
           async () => (await world.api('get', '/v1/rooms?q=many-&limit=500')).body.items,
-          (items) => items?.length === rooms,
+          (items) => items?.length === roomCount,
         )
       })
 
       it('shows a refresh button instead of reordering rows while the mouse is over the list', async () => {
         await page.goto(`${setup.world.url}/rooms?q=many-00`)
-        let renamed = 0
+        let renameCount = 0
         const rename = (RoomId: string, RoomName: string) =>
           setup.world
             .callback({
               CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
-              EventTime: now + (renamed += 1),
+              EventTime: now + (renameCount += 1),
               RoomInfo: { RoomId, RoomName },
             })
             .expect(200)
         // Keep renaming the room until the page has connected to the feed and shows one of the names.
         await eventually(
           async () => {
-            await rename(idOf(7), `Live ${renamed}`)
-            return first().textContent()
+            await rename(getRoomId(7), `Live ${renameCount}`)
+            return getFirstRow().textContent()
           },
           (text) => text?.startsWith('Live') === true,
         )
-        await first().getByText(idOf(7)).hover()
-        await rename(idOf(5), 'Renamed')
-        await page.getByRole('link', { name: `Renamed ${idOf(5)}` }).waitFor()
+        await getFirstRow().getByText(getRoomId(7)).hover()
+        await rename(getRoomId(5), 'Renamed')
+        await page.getByRole('link', { name: `Renamed ${getRoomId(5)}` }).waitFor()
         await page.getByRole('button', { name: 'changed' }).waitFor()
-        expect(await first().textContent()).toContain(idOf(7))
+        expect(await getFirstRow().textContent()).toContain(getRoomId(7))
         await page.getByRole('heading', { name: 'Rooms' }).hover()
-        await first().getByText(idOf(5)).waitFor()
+        await getFirstRow().getByText(getRoomId(5)).waitFor()
       })
 
       it('sorts all rooms by the clicked column and includes all of them in the CSV download', async () => {
         await page.goto(`${setup.world.url}/rooms?q=many-`)
-        const title = page.getByRole('button', { name: 'Room', exact: true })
-        await title.click()
-        await first().getByText(idOf(0)).waitFor()
-        await title.click()
-        await first()
-          .getByText(idOf(rooms - 1))
+        const columnHeader = page.getByRole('button', { name: 'Room', exact: true })
+        await columnHeader.click()
+        await getFirstRow().getByText(getRoomId(0)).waitFor()
+        await columnHeader.click()
+        await getFirstRow()
+          .getByText(getRoomId(roomCount - 1))
           .waitFor()
         expect(await page.getByRole('columnheader', { name: 'Room' }).getAttribute('aria-sort')).toBe('descending')
         const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download CSV' }).click()])
-        expect((await readFile(await download.path(), 'utf8')).trim().split('\r\n')).toHaveLength(1 + rooms)
+        expect((await readFile(await download.path(), 'utf8')).trim().split('\r\n')).toHaveLength(1 + roomCount)
       })
 
       it('finds a row that is not currently rendered', async () => {
         await page.goto(`${setup.world.url}/broadcasts?owner=many`)
-        await page.getByLabel('Search Broadcasts').fill(idOf(rooms - 1))
+        await page.getByLabel('Search Broadcasts').fill(getRoomId(roomCount - 1))
         const table = page.getByRole('table', { name: 'Broadcasts' })
-        await table.getByRole('link', { name: idOf(rooms - 1) }).waitFor()
+        await table.getByRole('link', { name: getRoomId(roomCount - 1) }).waitFor()
         expect(await table.locator('tbody tr:not(.gap)').count()).toBe(1)
       })
 
       it('prints all loaded rows, with a note if more are available', async () => {
         await page.setViewportSize({ width: 1440, height: 900 })
         await page.goto(`${setup.world.url}/rooms?q=many-`)
-        await first().getByRole('link').first().waitFor()
+        await getFirstRow().getByRole('link').first().waitFor()
         const countRows = `document.querySelectorAll('tbody tr:not(.gap)').length`
         expect(await page.evaluate(countRows)).toBeLessThan(100)
         await page.evaluate(`addEventListener('beforeprint', () => { globalThis.printedRows = ${countRows} })`)
@@ -232,7 +241,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       it('reserves scroll space for off-screen rows on a phone-sized screen', async () => {
         await page.setViewportSize({ width: 390, height: 844 })
         await page.goto(`${setup.world.url}/rooms?q=many-`)
-        await first().getByRole('link').first().waitFor()
+        await getFirstRow().getByRole('link').first().waitFor()
         expect(
           await page
             .locator('.gap')

@@ -5,14 +5,14 @@ import { describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-const kilobytes = (bytes: number): number => bytes / 1000
+const toKilobytes = (bytes: number): number => bytes / 1000
 
 it('keeps the whole console bundle under 450 KB gzipped', () => {
-  const folder = 'dist/apps/console'
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.gz'))
-  const size = files.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
+  const directory = 'dist/apps/console'
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.gz'))
+  const size = files.reduce((sum, name) => sum + statSync(join(directory, name)).size, 0)
   expect(files).toContain('index.html.gz')
-  expect(kilobytes(size)).toBeLessThan(450)
+  expect(toKilobytes(size)).toBeLessThan(450)
 })
 
 needing(['chromium'], "the console's initial download", () => {
@@ -27,15 +27,15 @@ needing(['chromium'], "the console's initial download", () => {
       // Force gzip, because the browser also accepts Brotli on localhost.
       await page.setExtraHTTPHeaders({ 'Accept-Encoding': 'gzip' })
       await (await page.context().newCDPSession(page)).send('Network.setCacheDisabled', { cacheDisabled: true })
-      const finished: Request[] = []
-      page.on('requestfinished', (request) => void finished.push(request))
+      const finishedRequests: Request[] = []
+      page.on('requestfinished', (request) => void finishedRequests.push(request))
       await page.goto(`${setup.world.url}${path}`)
       await page.getByText(text).waitFor()
       await page.evaluate('document.fonts.ready.then(() => undefined)')
-      const files = finished.filter((request) => /^\/(|rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
+      const files = finishedRequests.filter((request) => /^\/(|rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
       const sizes = await Promise.all(files.map(async (request) => (await request.sizes()).responseBodySize))
       expect(files.map((request) => request.resourceType())).toEqual(expect.arrayContaining(['document', 'stylesheet', 'script', 'font']))
-      expect(kilobytes(sizes.reduce((sum, size) => sum + size))).toBeLessThan(300)
+      expect(toKilobytes(sizes.reduce((sum, size) => sum + size))).toBeLessThan(300)
       await page.close()
     })
   })

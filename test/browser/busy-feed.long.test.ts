@@ -3,7 +3,7 @@ import { needing } from '../support/needing.js'
 import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-const events = 300
+const eventCount = 300
 const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
@@ -16,25 +16,25 @@ needing(['chromium'], 'the console with a busy feed', () => {
       ['the room page', `/rooms/${roomId}`, `/v1/rooms/${roomId}`, 1_000],
     ])('shows the latest change in %s without sending a request for every event', async (_, path, apiPath, minIntervalMs) => {
       const vendor = createCallbackClient(setup.world.url, 1)
-      const begin = path === '/rooms' ? 0 : events
-      await vendor.send(buildLoadCallback(1, begin, startedAt).body)
+      const firstIndex = path === '/rooms' ? 0 : eventCount
+      await vendor.send(buildLoadCallback(1, firstIndex, startedAt).body)
       const page = await openConsole(setup.browser, setup.world, path)
       await page
-        .getByRole('link', { name: `owner-${begin}`, exact: true })
+        .getByRole('link', { name: `owner-${firstIndex}`, exact: true })
         .first()
         .waitFor()
-      let requests = 0
-      page.on('request', (request) => void (new URL(request.url()).pathname === apiPath && (requests += 1)))
+      let requestCount = 0
+      page.on('request', (request) => void (new URL(request.url()).pathname === apiPath && (requestCount += 1)))
       const sendingStartedAt = performance.now()
-      for (let n = begin + 1; n < begin + events; n += 1) {
+      for (let n = firstIndex + 1; n < firstIndex + eventCount; n += 1) {
         await vendor.send(buildLoadCallback(1, n, startedAt).body)
       }
       await page
-        .getByRole('link', { name: `owner-${begin + events - 1}`, exact: true })
+        .getByRole('link', { name: `owner-${firstIndex + eventCount - 1}`, exact: true })
         .first()
         .waitFor()
       // The limit grows with the elapsed time, so that the test also passes on a slow machine.
-      expect(requests).toBeLessThanOrEqual((performance.now() - sendingStartedAt) / minIntervalMs + 3)
+      expect(requestCount).toBeLessThanOrEqual((performance.now() - sendingStartedAt) / minIntervalMs + 3)
       await vendor.close()
       await page.close()
     })

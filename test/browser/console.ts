@@ -10,25 +10,25 @@ import { startBrowser, type TestBrowser } from './browser.js'
 export const setUpBrowserAndService = (
   ...settings: Parameters<typeof createWorld>
 ): { readonly browser: TestBrowser; readonly world: World } => {
-  const started = {} as { browser: TestBrowser; world: World }
+  const setup = {} as { browser: TestBrowser; world: World }
   beforeAll(async () => {
-    started.browser = await startBrowser(pathOf('chromium')!)
-    started.world = await createWorld(...settings)
+    setup.browser = await startBrowser(pathOf('chromium')!)
+    setup.world = await createWorld(...settings)
   })
   afterAll(async () => {
-    await started.browser.close()
-    await started.world.close()
+    await setup.browser.close()
+    await setup.world.close()
   })
-  return started
+  return setup
 }
 
 /** Opens the console through a sign-in link like the one that `npm start` prints, in English and with times in UTC. */
 export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<World, 'url' | 'secret'>, path = '/'): Promise<Page> => {
   const page = await browser.open()
   // Close pages left by earlier tests, which would keep polling without a session.
-  for (const other of page.context().pages()) {
-    if (other !== page) {
-      await other.close()
+  for (const otherPage of page.context().pages()) {
+    if (otherPage !== page) {
+      await otherPage.close()
     }
   }
   await page.context().clearCookies()
@@ -41,12 +41,12 @@ export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<Wo
 /** Returns the submit button of the open dialog. */
 export const getSubmitButton = (page: Page): Locator => page.getByRole('dialog').locator('[type=submit]')
 
-const axe = readFile('node_modules/axe-core/axe.min.js', 'utf8')
+const axeSource = readFile('node_modules/axe-core/axe.min.js', 'utf8')
 
 /** Asserts that axe finds no accessibility violations of any severity, using all of its default rules. */
 export const expectAccessible = async (page: Page): Promise<void> => {
   if (!(await page.evaluate("'axe' in window"))) {
-    await page.evaluate(`${await axe}; undefined`)
+    await page.evaluate(`${await axeSource}; undefined`)
   }
   // Collect only violations, because describing and returning the passed checks takes longer than running them.
   const violations = await page.evaluate<AxeResults['violations']>("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")

@@ -98,32 +98,32 @@ needing(['chromium'], 'console dialogs', () => {
 
     it('transfers several rooms with one reason and shows the outcome of each', async () => {
       const { act, faults } = stepsIn(setup.world)
-      const live = async () => (await setup.world.api('get', '/v1/broadcasts?owner=tired&status=live')).body.items
+      const listLiveBroadcasts = async () => (await setup.world.api('get', '/v1/broadcasts?owner=tired&status=live')).body.items
       const rooms = ['shift-1', 'shift-2', 'shift-3']
       for (const roomId of rooms) {
         await act('create', roomId, { account: 'tired' })
       }
-      await eventually(live, (items) => items.length === rooms.length)
+      await eventually(listLiveBroadcasts, (items) => items.length === rooms.length)
       // Destroy one room at the vendor without the ledger being notified.
       await faults({ drop: 1 })
       await act('dissolve', 'shift-3', { account: 'tired' })
       await faults()
       const page = await openConsole(setup.browser, setup.world, '/accounts/tired')
-      const owned = page.getByRole('region', { name: 'Rooms owned now' })
-      await owned.getByRole('checkbox', { name: 'shift-3' }).waitFor()
+      const ownedRooms = page.getByRole('region', { name: 'Rooms owned now' })
+      await ownedRooms.getByRole('checkbox', { name: 'shift-3' }).waitFor()
       await button(page, 'Select all').click()
       await button(page, 'Transfer 3 rooms').click()
       await page.getByLabel('New owner').fill('anna')
       await page.getByLabel('Reason').fill('end of the shift')
       await getSubmitButton(page).click()
-      const progress = (roomId: string, end: string) =>
-        owned.getByRole('status').getByRole('paragraph').filter({ hasText: roomId }).getByText(end, { exact: true })
-      await progress('shift-1', 'confirmed').waitFor()
-      await progress('shift-2', 'confirmed').waitFor()
-      await progress('shift-3', 'rejected').waitFor()
+      const getOutcome = (roomId: string, outcome: string) =>
+        ownedRooms.getByRole('status').getByRole('paragraph').filter({ hasText: roomId }).getByText(outcome, { exact: true })
+      await getOutcome('shift-1', 'confirmed').waitFor()
+      await getOutcome('shift-2', 'confirmed').waitFor()
+      await getOutcome('shift-3', 'rejected').waitFor()
       const { items } = (await setup.world.api('get', '/v1/operations?limit=3')).body
       expect(items.map(({ reason }: { reason: string }) => reason)).toEqual(rooms.map(() => 'end of the shift'))
-      await owned.getByRole('checkbox', { name: 'shift-1' }).waitFor({ state: 'detached' })
+      await ownedRooms.getByRole('checkbox', { name: 'shift-1' }).waitFor({ state: 'detached' })
       await page.close()
     })
   })

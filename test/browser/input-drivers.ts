@@ -19,9 +19,9 @@ const maxTabStops = 250
 export const createKeyboardDriver = (page: Page): InputDriver => {
   const tabTo = async (target: Locator): Promise<void> => {
     await target.waitFor()
-    const focused = target.and(page.locator(':focus'))
+    const focusedTarget = target.and(page.locator(':focus'))
     for (let tabStops = 0; tabStops < maxTabStops; tabStops += 1) {
-      if ((await focused.count()) > 0) {
+      if ((await focusedTarget.count()) > 0) {
         return
       }
       await page.keyboard.press('Tab')
@@ -47,9 +47,9 @@ const secondsPer = { click: 0.9, key: 0.15 } as const
 /** Creates a driver that counts clicks and keystrokes, and measures the time spent waiting for the page. */
 export const createTimedDriver = (page: Page) => {
   const counts = { clicks: 0, keys: 0, waited: 0 }
-  const wait = async (work: Promise<unknown>): Promise<void> => {
+  const wait = async (action: Promise<unknown>): Promise<void> => {
     const startedAt = performance.now()
-    await work
+    await action
     counts.waited += (performance.now() - startedAt) / 1000
   }
   return {

@@ -5,17 +5,17 @@ import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 /** More entries than fit in one API page. */
-const entries = 600
+const entryCount = 600
 const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
 needing(['chromium'], 'a room with a long history', () => {
-  describe(`the page of a room with ${entries} successive owners`, () => {
+  describe(`the page of a room with ${entryCount} successive owners`, () => {
     const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
       const vendor = createCallbackClient(setup.world.url, 1)
-      for (let n = 0; n < entries; n += 1) {
+      for (let n = 0; n < entryCount; n += 1) {
         await vendor.send(buildLoadCallback(1, n, startedAt).body)
       }
       await vendor.close()
@@ -24,9 +24,9 @@ needing(['chromium'], 'a room with a long history', () => {
 
     const table = (name: string) => page.getByRole('table', { name })
     /** Calls `move` to scroll until the given row is rendered. */
-    const reach = async (row: number, move: () => Promise<void>): Promise<void> => {
-      const wanted = table('History').locator(`[aria-rowindex="${row}"]`)
-      while ((await wanted.count()) === 0) {
+    const scrollToRow = async (row: number, move: () => Promise<void>): Promise<void> => {
+      const targetRow = table('History').locator(`[aria-rowindex="${row}"]`)
+      while ((await targetRow.count()) === 0) {
         await move()
       }
     }
@@ -36,32 +36,32 @@ needing(['chromium'], 'a room with a long history', () => {
     }
 
     it('groups earlier owners into one timeline lane and initially lists only the most recent owners', async () => {
-      await page.getByRole('button', { name: `Show all ${entries.toLocaleString('en')}` }).waitFor()
+      await page.getByRole('button', { name: `Show all ${entryCount.toLocaleString('en')}` }).waitFor()
       expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBe(7)
       await table('Owner trail')
-        .getByRole('link', { name: `owner-${entries - 1}` })
+        .getByRole('link', { name: `owner-${entryCount - 1}` })
         .waitFor()
       await expectFewElements()
     })
 
     it('renders only the visible rows while the user scrolls', async () => {
       await page.mouse.move(600, 500)
-      await reach(entries / 2, () => page.mouse.wheel(0, 1_000))
+      await scrollToRow(entryCount / 2, () => page.mouse.wheel(0, 1_000))
       await expectFewElements()
     })
 
     it('reaches the oldest entry when the user keeps pressing End', async () => {
-      await reach(entries + 1, () => page.keyboard.press('End'))
+      await scrollToRow(entryCount + 1, () => page.keyboard.press('End'))
       await table('History').getByText('Room created').waitFor()
       await expectFewElements()
     })
 
     it('defers a new event while the list is scrolled down, and shows it when the user scrolls back to the top', async () => {
-      await setup.world.callback(buildLoadCallback(1, entries, startedAt).body).expect(200)
-      await page.getByRole('button', { name: `Show all ${(entries + 1).toLocaleString('en')}` }).waitFor()
-      expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entries + 1))
+      await setup.world.callback(buildLoadCallback(1, entryCount, startedAt).body).expect(200)
+      await page.getByRole('button', { name: `Show all ${(entryCount + 1).toLocaleString('en')}` }).waitFor()
+      expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entryCount + 1))
       await page.keyboard.press('Home')
-      await table('History').getByText(`owner-${entries}`).first().waitFor()
+      await table('History').getByText(`owner-${entryCount}`).first().waitFor()
     })
   })
 })

@@ -7,8 +7,8 @@ import { expectAccessible, openConsole, setUpBrowserAndService } from './console
 
 const today = Date.now() - (Date.now() % 86_400_000)
 const midnight = today - 3 * 86_400_000
-const minute = (minutes: number): number => midnight + minutes * 60_000
-const [day, nextDay] = [0, 24 * 60].map((minutes) => new Date(minute(minutes)).toISOString().slice(0, 10))
+const atMinute = (minutes: number): number => midnight + minutes * 60_000
+const [day, nextDay] = [0, 24 * 60].map((minutes) => new Date(atMinute(minutes)).toISOString().slice(0, 10))
 
 const readRows = async (table: Locator): Promise<string[][]> => {
   await table.waitFor()
@@ -26,17 +26,17 @@ needing(['chromium'], 'time on air in the console', () => {
       await sendCallbacks(
         setup.world,
         // The first broadcast runs past midnight. The co-host loses his connection, and the host leaves 30 minutes before the room closes.
-        createBody('show', 'anna', minute(-20)),
-        seatsBody('show', { 0: 'anna' }, minute(-20)),
-        seatsBody('show', { 1: 'ben' }, minute(10)),
-        memberBody('show', 'HeartbeatInterrupt', ['ben'], minute(30)),
-        seatsBody('show', { 0: null }, minute(40)),
-        { ...destroyBody('show', minute(70)), EventType: 'DestroyBySystem' },
-        createBody('show', 'anna', minute(100)),
-        seatsBody('show', { 0: 'anna' }, minute(100)),
-        destroyBody('show', minute(110)),
-        createBody('no-seats', 'carl', minute(200)),
-        destroyBody('no-seats', minute(245)),
+        createBody('show', 'anna', atMinute(-20)),
+        seatsBody('show', { 0: 'anna' }, atMinute(-20)),
+        seatsBody('show', { 1: 'ben' }, atMinute(10)),
+        memberBody('show', 'HeartbeatInterrupt', ['ben'], atMinute(30)),
+        seatsBody('show', { 0: null }, atMinute(40)),
+        { ...destroyBody('show', atMinute(70)), EventType: 'DestroyBySystem' },
+        createBody('show', 'anna', atMinute(100)),
+        seatsBody('show', { 0: 'anna' }, atMinute(100)),
+        destroyBody('show', atMinute(110)),
+        createBody('no-seats', 'carl', atMinute(200)),
+        destroyBody('no-seats', atMinute(245)),
       )
       page = await openConsole(setup.browser, setup.world)
     })
@@ -59,7 +59,7 @@ needing(['chromium'], 'time on air in the console', () => {
       [29, 'annapossibly ben'],
       [50, 'nobody'],
     ])('lists the accounts that were on air %i minutes after midnight', async (minutes, accounts) => {
-      await open(`/rooms/show?at=${new Date(minute(minutes)).toISOString()}`)
+      await open(`/rooms/show?at=${new Date(atMinute(minutes)).toISOString()}`)
       await expect.poll(() => page.getByText('On air on').textContent()).toMatch(new RegExp(`UTC:${accounts}$`))
     })
 
@@ -112,7 +112,7 @@ needing(['chromium'], 'time on air in the console', () => {
       expect(await page.getByRole('region', { name: 'On air' }).count()).toBe(0)
     })
 
-    it('shows the timeline in Chinese', async () => {
+    it('shows the on-air timeline in Chinese', async () => {
       await page.evaluate(`localStorage.preferences = '{"language":"zh","zone":"utc"}'`)
       await open('/rooms/show?life=1')
       await page.getByRole('region', { name: '在麦记录' }).getByText('18 分').waitFor()

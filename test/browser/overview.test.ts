@@ -51,7 +51,7 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       expect(await page.evaluate(loadedFonts)).toEqual(['Inter Variable'])
     })
 
-    it('opens the feed with recent events, and holds back new ones while it is paused', async () => {
+    it('opens the feed with recent events, and buffers new events while the feed is paused', async () => {
       const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
       await page.getByText('A check with the vendor found that carla had become the owner.').waitFor()
       await page.getByRole('button', { name: 'Pause' }).click()

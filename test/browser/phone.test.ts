@@ -20,10 +20,10 @@ needing(['chromium'], 'the console on a phone', () => {
     it('fits the top bar and the menu into two rows, and scrolls the menu to the current page', async () => {
       await open('/health')
       await page.getByRole('status').getByText('Healthy').waitFor()
-      const link = (await page.getByRole('navigation').getByRole('link', { name: 'Health' }).boundingBox())!
-      expect(link.x + link.width).toBeLessThan(width)
-      expect(link.height).toBeGreaterThanOrEqual(44)
-      expect(link.y + link.height).toBeLessThan(100)
+      const linkBox = (await page.getByRole('navigation').getByRole('link', { name: 'Health' }).boundingBox())!
+      expect(linkBox.x + linkBox.width).toBeLessThan(width)
+      expect(linkBox.height).toBeGreaterThanOrEqual(44)
+      expect(linkBox.y + linkBox.height).toBeLessThan(100)
     })
 
     it('shows the search box, and shows the other filters on request or when they are in use', async () => {

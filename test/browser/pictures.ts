@@ -10,32 +10,32 @@ import { setup as build } from './build-console.js'
 // `npm run pictures` regenerates the README's console screenshots, using the service in its default sandbox mode.
 
 const outputDirectory = 'docs/pictures'
-const room = 'morning-show'
+const roomId = 'morning-show'
 
-const data = await mkdtemp(join(tmpdir(), 'room-ledger-pictures-'))
+const dataDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-pictures-'))
 await build()
-const program = runProgram(['serve'], { PORT: '0', DATA_DIR: data, RECONCILE_RATE: '0' }, data, process.cwd())
+const program = runProgram(['serve'], { PORT: '0', DATA_DIR: dataDirectory, RECONCILE_RATE: '0' }, dataDirectory, process.cwd())
 const [, url, key] = await program.shows(/^Open (http.+)\/#key=(.+)$/m)
-const [, sandbox] = await program.shows(/^ +Sandbox +(\S+)/m)
+const [, sandboxUrl] = await program.shows(/^ +Sandbox +(\S+)/m)
 
-const send = async (method: string, target: string, body: object): Promise<void> => {
+const send = async (method: string, targetUrl: string, body: object): Promise<void> => {
   const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${key}`, Prefer: 'wait=5' }
-  const response = await fetch(target, { method, headers, body: JSON.stringify(body) })
+  const response = await fetch(targetUrl, { method, headers, body: JSON.stringify(body) })
   if (!response.ok) {
-    throw new Error(`${method} ${target}: ${await response.text()}`)
+    throw new Error(`${method} ${targetUrl}: ${await response.text()}`)
   }
 }
 const transferOwner = (account: string, newOwner: string) =>
-  send('POST', `${sandbox}/_sandbox/act`, { roomId: room, account, action: 'transferOwner', newOwner })
+  send('POST', `${sandboxUrl}/_sandbox/act`, { roomId, account, action: 'transferOwner', newOwner })
 
 // Space out the transfers so that each is visible on the timeline. The callback for the second transfer is dropped.
 await pause(4_000)
 await transferOwner('ben', 'dora')
 const lookupTime = new Date(Date.now() + 1_000).toISOString()
 await pause(3_000)
-await send('PUT', `${sandbox}/_sandbox/faults`, { drop: 1 })
+await send('PUT', `${sandboxUrl}/_sandbox/faults`, { drop: 1 })
 await transferOwner('dora', 'emil')
-await send('PUT', `${sandbox}/_sandbox/faults`, {})
+await send('PUT', `${sandboxUrl}/_sandbox/faults`, {})
 await pause(3_000)
 await transferOwner('emil', 'anna')
 await pause(4_000)
@@ -58,7 +58,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   await page.getByRole('region', { name: 'Open anomalies' }).getByRole('listitem').first().waitFor()
   await takeScreenshot('overview', 800)
 
-  await page.goto(`${url}/rooms/${room}`)
+  await page.goto(`${url}/rooms/${roomId}`)
   await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
   await takeScreenshot('room', 1000)
 
@@ -67,7 +67,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   await takeScreenshot('broadcasts', 900)
 
   await page.goto(`${url}/audit`)
-  await page.getByLabel('Room', { exact: true }).fill(room)
+  await page.getByLabel('Room', { exact: true }).fill(roomId)
   await page.getByLabel('Date and time').fill(lookupTime)
   await page.getByRole('button', { name: 'Find' }).click()
   await page.getByText('The owner of room').first().waitFor()
@@ -77,4 +77,4 @@ for (const colorScheme of ['light', 'dark'] as const) {
 await browser.close()
 program.kill('SIGTERM')
 await program.ended
-await rm(data, { recursive: true })
+await rm(dataDirectory, { recursive: true })

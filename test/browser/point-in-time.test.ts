@@ -8,20 +8,20 @@ needing(['chromium'], 'the point-in-time view', () => {
   describe('the point-in-time view of a room with two ended broadcasts', () => {
     const setup = setUpBrowserAndService()
     /** When the first broadcast ended. */
-    let ended: string
+    let endedAt: string
     beforeAll(async () => {
       const { create, giveTo, destroy, room } = stepsIn(setup.world)
       const confirm = (request: ReturnType<typeof create>) => request.set('Prefer', 'wait=10').expect(200)
       await confirm(create('twice'))
       await confirm(giveTo('twice', 'ben'))
       await confirm(destroy('twice'))
-      ended = (await room('twice')).destroyedAt
+      endedAt = (await room('twice')).destroyedAt
       await confirm(create('twice', { owner: 'carla' }))
       await confirm(destroy('twice'))
     })
 
     const open = (search = '') => openConsole(setup.browser, setup.world, `/rooms/twice${search}`)
-    const justBefore = () => new Date(Date.parse(ended) - 1).toISOString()
+    const getTimeBeforeEnd = () => new Date(Date.parse(endedAt) - 1).toISOString()
 
     it('names the last owner of the destroyed room', async () => {
       const page = await open()
@@ -30,10 +30,10 @@ needing(['chromium'], 'the point-in-time view', () => {
     })
 
     it("shows the first broadcast's owner history for a time within that broadcast", async () => {
-      const page = await open(`?at=${justBefore()}`)
+      const page = await open(`?at=${getTimeBeforeEnd()}`)
       await page.getByText('the owner was ben.').waitFor()
       await page.getByRole('table', { name: 'Owner trail' }).getByRole('link', { name: 'ben' }).first().waitFor()
-      await page.goto(`${setup.world.url}/rooms/twice?at=${ended}`)
+      await page.goto(`${setup.world.url}/rooms/twice?at=${endedAt}`)
       await page.getByText('the room had already been destroyed. Its last owner was ben.').waitFor()
       await page.close()
     })
@@ -55,19 +55,19 @@ needing(['chromium'], 'the point-in-time view', () => {
 
     it('accepts a time in the format that the page displays', async () => {
       const page = await open()
-      const printed = await page.getByRole('table', { name: 'Owner trail' }).locator('time').first().innerText()
-      await page.getByLabel('At', { exact: true }).fill(printed)
+      const displayedTime = await page.getByRole('table', { name: 'Owner trail' }).locator('time').first().innerText()
+      await page.getByLabel('At', { exact: true }).fill(displayedTime)
       await page.getByRole('button', { name: 'Show', exact: true }).click()
-      await page.waitForURL((url) => Date.parse(url.searchParams.get('at') ?? '') === Date.parse(printed))
+      await page.waitForURL((url) => Date.parse(url.searchParams.get('at') ?? '') === Date.parse(displayedTime))
     })
 
     it('keeps a one-second ownership period visible on a one-day timeline', async () => {
       const startedAt = Date.now() - 86_400_000
-      const report = (command: string, after: number, body: object) =>
-        setup.world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + after, ...body }).expect(200)
-      await report('CreateRoom', 0, { RoomInfo: { RoomId: 'brief', Owner_Account: 'maya' } })
-      await report('ChangeOwner', 60_000, { RoomId: 'brief', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'mallory' })
-      await report('ChangeOwner', 61_000, { RoomId: 'brief', OriginalOwner_Account: 'mallory', CurrentOwner_Account: 'maya' })
+      const sendCallback = (command: string, offsetMs: number, body: object) =>
+        setup.world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + offsetMs, ...body }).expect(200)
+      await sendCallback('CreateRoom', 0, { RoomInfo: { RoomId: 'brief', Owner_Account: 'maya' } })
+      await sendCallback('ChangeOwner', 60_000, { RoomId: 'brief', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'mallory' })
+      await sendCallback('ChangeOwner', 61_000, { RoomId: 'brief', OriginalOwner_Account: 'mallory', CurrentOwner_Account: 'maya' })
       const page = await openConsole(setup.browser, setup.world, '/rooms/brief')
       const lane = page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').filter({ hasText: 'mallory' })
       await lane.getByText('1 s').waitFor()
@@ -89,28 +89,32 @@ needing(['chromium'], 'the point-in-time view', () => {
 
     it('uses different colors for consecutive owners and shows a late, superseded change without strikethrough', async () => {
       const startedAt = Date.now() - 60_000
-      const report = (command: string, after: number, body: object) =>
+      const sendCallback = (command: string, offsetMs: number, body: object) =>
         setup.world
-          .callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + after, Operator_Account: 'maya', ...body })
+          .callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + offsetMs, Operator_Account: 'maya', ...body })
           .expect(200)
-      const rename = (after: number, RoomName: string) => report('UpdateRoomInfo', after, { RoomInfo: { RoomId: 'handed', RoomName } })
-      await report('CreateRoom', 0, { RoomInfo: { RoomId: 'handed', RoomType: 'Live', Owner_Account: 'maya' } })
-      await report('ChangeOwner', 20_000, { RoomId: 'handed', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'ana' })
+      const rename = (offsetMs: number, RoomName: string) =>
+        sendCallback('UpdateRoomInfo', offsetMs, { RoomInfo: { RoomId: 'handed', RoomName } })
+      await sendCallback('CreateRoom', 0, { RoomInfo: { RoomId: 'handed', RoomType: 'Live', Owner_Account: 'maya' } })
+      await sendCallback('ChangeOwner', 20_000, { RoomId: 'handed', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'ana' })
       await rename(40_000, 'Second name')
       await rename(30_000, 'First name')
       const page = await openConsole(setup.browser, setup.world, '/rooms/handed')
-      const late = page.getByRole('table', { name: 'History' }).getByRole('listitem').filter({ hasText: 'superseded by a newer value' })
-      expect(await late.textContent()).toContain('First name')
-      const stylesOf = (items: Locator, name: string) =>
+      const lateChange = page
+        .getByRole('table', { name: 'History' })
+        .getByRole('listitem')
+        .filter({ hasText: 'superseded by a newer value' })
+      expect(await lateChange.textContent()).toContain('First name')
+      const readStyles = (items: Locator, name: string) =>
         items.evaluateAll(
-          (all, property) => all.map((item) => item.ownerDocument.defaultView!.getComputedStyle(item).getPropertyValue(property)),
+          (elements, property) => elements.map((item) => item.ownerDocument.defaultView!.getComputedStyle(item).getPropertyValue(property)),
           name,
         )
-      expect(await stylesOf(late, 'text-decoration-line')).toEqual(['none'])
+      expect(await readStyles(lateChange, 'text-decoration-line')).toEqual(['none'])
       const segments = page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem')
       await segments.nth(1).waitFor()
       expect(await segments.locator('.cut').allTextContents()).toEqual(['maya', 'ana'])
-      expect(new Set(await stylesOf(segments.locator('i'), 'background-color')).size).toBe(2)
+      expect(new Set(await readStyles(segments.locator('i'), 'background-color')).size).toBe(2)
       await page.close()
     })
 

@@ -8,13 +8,13 @@ needing(['chromium'], 'the printable audit report', () => {
   describe('the printable report of a room with three owners', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {
-      const command = (method: 'post' | 'put' | 'delete', path: string, body?: object) =>
+      const sendCommand = (method: 'post' | 'put' | 'delete', path: string, body?: object) =>
         setup.world.api(method, path).set('Prefer', 'wait=10').send(body).expect(200)
-      await command('post', '/v1/rooms', { roomId: 'printed', seatTemplate: 'Karaoke', owner: 'anna', roomName: 'Morning show' })
+      await sendCommand('post', '/v1/rooms', { roomId: 'printed', seatTemplate: 'Karaoke', owner: 'anna', roomName: 'Morning show' })
       for (const newOwner of ['ben', 'carl']) {
-        await command('put', '/v1/rooms/printed/owner', { newOwner, reason: 'on leave' })
+        await sendCommand('put', '/v1/rooms/printed/owner', { newOwner, reason: 'on leave' })
       }
-      await command('delete', '/v1/rooms/printed')
+      await sendCommand('delete', '/v1/rooms/printed')
     })
 
     it('is styled, passes accessibility checks at desktop and phone widths, and prints on one page', async () => {

@@ -12,7 +12,7 @@ needing(['chromium'], 'room operations in the console', () => {
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
     const region = (page: Page, name: string) => page.getByRole('region', { name })
-    const progress = (page: Page, text: string) => page.getByRole('status').getByText(text).first().waitFor()
+    const waitForStatus = (page: Page, text: string) => page.getByRole('status').getByText(text).first().waitFor()
 
     const drivers = [
       ['only the keyboard', createKeyboardDriver],
@@ -28,7 +28,7 @@ needing(['chromium'], 'room operations in the console', () => {
           .expect(200)
         const page = await openConsole(setup.browser, setup.world, '/rooms')
         const driver: InputDriver = createDriver(page)
-        const send = async (action: string, fields: Readonly<Record<string, string>>) => {
+        const submitDialog = async (action: string, fields: Readonly<Record<string, string>>) => {
           await driver.press(button(page, action))
           for (const [label, text] of Object.entries(fields)) {
             await driver.type(page.getByRole('dialog').getByLabel(label), text)
@@ -43,8 +43,8 @@ needing(['chromium'], 'room operations in the console', () => {
         await driver.press(page.getByRole('table').getByRole('link', { name: roomId }))
 
         // Change the owner and wait for the vendor's confirmation.
-        await send('Change owner', { 'New owner': 'ben', Reason: 'anna is ill' })
-        await progress(page, 'confirmed')
+        await submitDialog('Change owner', { 'New owner': 'ben', Reason: 'anna is ill' })
+        await waitForStatus(page, 'confirmed')
         await region(page, 'Owner trail').getByText('anna is ill').waitFor()
         expect(await region(page, 'Owner trail').getByRole('row').allTextContents()).toEqual([
           expect.stringContaining('Owner'),
@@ -53,7 +53,7 @@ needing(['chromium'], 'room operations in the console', () => {
         ])
 
         // Rename the room.
-        await send('Edit room', { Name: 'Night show' })
+        await submitDialog('Edit room', { Name: 'Night show' })
         await page.getByRole('heading', { name: 'Night show', level: 1 }).waitFor()
 
         // View the room at the time it was created.
@@ -73,15 +73,15 @@ needing(['chromium'], 'room operations in the console', () => {
 
         // Retry a command that the vendor accepted but did not apply.
         await faults({ acceptWithoutEffect: 1, commands: ['change_room_owner'] })
-        await send('Change owner', { 'New owner': 'dora' })
-        await progress(page, 'The vendor returned OK but did not apply the change.')
+        await submitDialog('Change owner', { 'New owner': 'dora' })
+        await waitForStatus(page, 'The vendor returned OK but did not apply the change.')
         await faults()
         await driver.press(page.getByRole('status').getByRole('button', { name: 'Try again' }))
         await driver.press(page.getByRole('dialog').getByRole('button', { name: 'Change owner' }))
         await page.getByText('The owner is dora').waitFor()
 
         // Destroy the room.
-        await send('Destroy room', { [`Type ${roomId} to confirm`]: roomId })
+        await submitDialog('Destroy room', { [`Type ${roomId} to confirm`]: roomId })
         await page.getByText('The room has been destroyed. Its last owner was dora.').waitFor()
         for (const action of ['Change owner', 'Edit room', 'Destroy room']) {
           expect([action, await button(page, action).count()]).toEqual([action, 0])
@@ -93,14 +93,14 @@ needing(['chromium'], 'room operations in the console', () => {
     it("updates seven open tabs despite the browser's limit of six connections per host", async () => {
       const { create, giveTo } = stepsIn(setup.world)
       await create('watched').set('Prefer', 'wait=10').expect(200)
-      const first = await openConsole(setup.browser, setup.world, '/rooms/watched')
-      const others = await Promise.all(Array.from({ length: 6 }, () => first.context().newPage()))
-      await Promise.all(others.map((page) => page.goto(first.url())))
-      const pages = [first, ...others]
-      const allShow = (text: string) => Promise.all(pages.map((page) => page.getByText(text).waitFor()))
-      await allShow('The owner is anna.')
+      const firstPage = await openConsole(setup.browser, setup.world, '/rooms/watched')
+      const otherPages = await Promise.all(Array.from({ length: 6 }, () => firstPage.context().newPage()))
+      await Promise.all(otherPages.map((page) => page.goto(firstPage.url())))
+      const pages = [firstPage, ...otherPages]
+      const waitForTextOnAllPages = (text: string) => Promise.all(pages.map((page) => page.getByText(text).waitFor()))
+      await waitForTextOnAllPages('The owner is anna.')
       await giveTo('watched', 'ben').set('Prefer', 'wait=10').expect(200)
-      await allShow('The owner is ben.')
+      await waitForTextOnAllPages('The owner is ben.')
       await Promise.all(pages.map((page) => page.close()))
     })
   })

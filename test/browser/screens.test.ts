@@ -83,7 +83,7 @@ needing(['chromium'], 'console pages', () => {
         page.on('console', (message) => message.text().includes('Content Security Policy') && failures.push(message.text()))
         await page.setViewportSize({ width, height: 900 })
         await page.emulateMedia({ colorScheme: scheme, reducedMotion: 'reduce' })
-        await page.evaluate((chosen) => localStorage.setItem('preferences', chosen), JSON.stringify({ language, zone: 'utc' }))
+        await page.evaluate((preferences) => localStorage.setItem('preferences', preferences), JSON.stringify({ language, zone: 'utc' }))
         const [event] = (await world.api('get', '/v1/events?types=OwnerChanged')).body.events
         for (const [name, path] of Object.entries({ ...screens, event: `/events/${event.id}` })) {
           await page.goto(`${world.url}${path}`)
@@ -102,8 +102,9 @@ needing(['chromium'], 'console pages', () => {
           // No menu link may be hidden behind a button, even on a phone.
           expect([name, await page.getByRole('navigation').locator('.page-link:visible').count()]).toEqual([name, 10])
           // On the Chinese page, only the names of settings may be in English.
-          const isMixed = name === 'production' && language === 'zh' && /([a-z]+ ){3}/.test(await page.getByRole('main').innerText())
-          expect(isMixed).toBe(false)
+          const hasUntranslatedText =
+            name === 'production' && language === 'zh' && /([a-z]+ ){3}/.test(await page.getByRole('main').innerText())
+          expect(hasUntranslatedText).toBe(false)
         }
         expect(failures).toEqual([])
         await page.close()

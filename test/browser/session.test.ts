@@ -35,7 +35,7 @@ needing(['chromium'], 'browser sessions', () => {
       expect(await send(page, 'POST', '/session', { apiKey: world.secret })).toBe(200)
       expect(await send(page, 'GET', '/v1/rooms')).toBe(200)
       expect(await send(page, 'PUT', '/v1/consumers/page', { from: 'start' })).toBe(201)
-      const opened = await page.evaluate(
+      const streamState = await page.evaluate(
         () =>
           new Promise((resolve) => {
             const source = new EventSource('/v1/events/stream')
@@ -43,7 +43,7 @@ needing(['chromium'], 'browser sessions', () => {
             source.addEventListener('error', () => resolve('refused'))
           }),
       )
-      expect([opened, await page.evaluate('document.cookie')]).toEqual(['open', ''])
+      expect([streamState, await page.evaluate('document.cookie')]).toEqual(['open', ''])
     })
 
     it('rejects a write from a page on another port, even though the browser sends the cookie', async () => {

@@ -16,11 +16,13 @@ const now = Date.now()
 const lastTuesday = now - (now % dayMs) - ((new Date(now).getUTCDay() + 6) % 7) * dayMs - 6 * dayMs + 10 * 3_600_000
 
 /** Returns the callbacks of a one-hour broadcast, or of a broadcast that is still live. */
-const broadcast = (roomId: string, owner: string, begin: number, isLive = false): readonly string[] => {
-  const line = (command: string, time: number, fields: object) =>
+const buildBroadcastLines = (roomId: string, owner: string, startedAt: number, isLive = false): readonly string[] => {
+  const buildLine = (command: string, time: number, fields: object) =>
     JSON.stringify({ body: { CallbackCommand: `Live.CallbackAfter${command}`, EventTime: time, Operator_Account: owner, ...fields } })
-  const created = line('CreateRoom', begin, { RoomInfo: { RoomId: roomId, RoomName: `Show of ${owner}`, Owner_Account: owner } })
-  return isLive ? [created] : [created, line('DestroyRoom', begin + 3_600_000, { RoomId: roomId })]
+  const createLine = buildLine('CreateRoom', startedAt, {
+    RoomInfo: { RoomId: roomId, RoomName: `Show of ${owner}`, Owner_Account: owner },
+  })
+  return isLive ? [createLine] : [createLine, buildLine('DestroyRoom', startedAt + 3_600_000, { RoomId: roomId })]
 }
 
 needing(['chromium'], 'common console tasks', () => {
@@ -29,15 +31,17 @@ needing(['chromium'], 'common console tasks', () => {
     let page: Page
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     const report: string[] = []
-    let sum = 0
+    let totalSeconds = 0
 
     beforeAll(async () => {
       const { world, browser } = setup
       receiver = await startReceiver()
       const lines = [
         ...createDemoCallbacks(now),
-        ...Array.from({ length: 41 }, (_, index) => broadcast(`stage-${index}`, 'lena', lastTuesday + index * 1_000)).flat(),
-        ...Array.from({ length: 260 }, (_, index) => broadcast(`room-${index}`, `host-${index}`, now - dayMs + index * 1_000, true)).flat(),
+        ...Array.from({ length: 41 }, (_, index) => buildBroadcastLines(`stage-${index}`, 'lena', lastTuesday + index * 1_000)).flat(),
+        ...Array.from({ length: 260 }, (_, index) =>
+          buildBroadcastLines(`room-${index}`, `host-${index}`, now - dayMs + index * 1_000, true),
+        ).flat(),
       ]
       await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)
       const { create, giveTo, faults, act, reconcile } = stepsIn(world)
@@ -60,7 +64,7 @@ needing(['chromium'], 'common console tasks', () => {
     })
     afterAll(async () => {
       await receiver.close()
-      console.log([...report, `${sum.toFixed(1).padStart(5)} s in total`].join('\n'))
+      console.log([...report, `${totalSeconds.toFixed(1).padStart(5)} s in total`].join('\n'))
     })
 
     const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true })
@@ -178,7 +182,7 @@ needing(['chromium'], 'common console tasks', () => {
       const driver = createTimedDriver(page)
       await perform(driver)
       const { seconds, waited } = driver.spent()
-      sum += seconds + waited
+      totalSeconds += seconds + waited
       report.push(`${(seconds + waited).toFixed(1).padStart(5)} s (${waited.toFixed(1)} s waiting for the page): ${name}`)
       expect(driver.spent()).toMatchObject({ clicks, keys })
     })

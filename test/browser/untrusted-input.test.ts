@@ -25,40 +25,52 @@ const roomIds = [
   '\u202Egnp.exe',
 ]
 /** Numbers start at 10, so that no name is a substring of another. */
-const nameOf = (index: number) => `Room ${index + 10}`
-const evil = `"><img src="http://evil.example/" onerror="run()"><script>run()</script>`
+const getRoomName = (index: number) => `Room ${index + 10}`
+const xssPayload = `"><img src="http://evil.example/" onerror="run()"><script>run()</script>`
 
 needing(['chromium'], 'untrusted input in the console', () => {
   describe('the console, given untrusted input', () => {
     const setup = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '500', RECONCILE_RATE: '0' })
     beforeAll(async () => {
       const startedAt = Date.now() - 60_000
-      const about = (command: string, index: number, body: object) =>
+      const sendCallback = (command: string, index: number, body: object) =>
         setup.world
-          .callback({ CallbackCommand: `Live.CallbackAfter${command}`, Operator_Account: evil, EventTime: startedAt + index, ...body })
+          .callback({
+            CallbackCommand: `Live.CallbackAfter${command}`,
+            Operator_Account: xssPayload,
+            EventTime: startedAt + index,
+            ...body,
+          })
           .expect(200)
       for (const [index, RoomId] of roomIds.entries()) {
         const room = {
           RoomId,
-          RoomName: nameOf(index),
+          RoomName: getRoomName(index),
           RoomType: 'Live',
           Owner_Account: RoomId,
           CoverURL: 'javascript:run()',
-          Notice: evil,
+          Notice: xssPayload,
         }
-        await about('CreateRoom', index, { RoomInfo: { ...room, CreateTime: Math.floor(startedAt / 1000) } })
+        await sendCallback('CreateRoom', index, { RoomInfo: { ...room, CreateTime: Math.floor(startedAt / 1000) } })
       }
-      const names = { RoomId: 'names', RoomName: evil, RoomType: 'Live', Owner_Account: evil, CoverURL: evil, Notice: evil }
-      await about('CreateRoom', 100, { RoomInfo: { ...names, CreateTime: Math.floor(startedAt / 1000) } })
-      await about('SetMetadata', 200, {
+      const injectedRoom = {
         RoomId: 'names',
-        Metadata: ['constructor', '__proto__', evil].map((Key) => ({ Key, Value: evil })),
+        RoomName: xssPayload,
+        RoomType: 'Live',
+        Owner_Account: xssPayload,
+        CoverURL: xssPayload,
+        Notice: xssPayload,
+      }
+      await sendCallback('CreateRoom', 100, { RoomInfo: { ...injectedRoom, CreateTime: Math.floor(startedAt / 1000) } })
+      await sendCallback('SetMetadata', 200, {
+        RoomId: 'names',
+        Metadata: ['constructor', '__proto__', xssPayload].map((Key) => ({ Key, Value: xssPayload })),
       })
-      await about('ModifyAdmin', 300, { RoomId: 'names', Admin_Account: [evil, 'constructor'], opType: 'add' })
-      await setup.world.callback({ what: evil }, { command: `Live.${evil}` }).expect(200)
-      await setup.world.callback({ what: evil }, { command: evil, query: { Sign: 'wrong' } }).expect(401)
-      const request = setup.world.api('put', '/v1/rooms/names/owner').set('On-Behalf-Of', encodeURIComponent(evil))
-      await request.send({ newOwner: 'ben', reason: evil })
+      await sendCallback('ModifyAdmin', 300, { RoomId: 'names', Admin_Account: [xssPayload, 'constructor'], opType: 'add' })
+      await setup.world.callback({ what: xssPayload }, { command: `Live.${xssPayload}` }).expect(200)
+      await setup.world.callback({ what: xssPayload }, { command: xssPayload, query: { Sign: 'wrong' } }).expect(401)
+      const request = setup.world.api('put', '/v1/rooms/names/owner').set('On-Behalf-Of', encodeURIComponent(xssPayload))
+      await request.send({ newOwner: 'ben', reason: xssPayload })
     })
 
     /** Collects script executions, page errors, CSP violations, and cross-origin requests. None of them may occur. */
@@ -74,8 +86,18 @@ needing(['chromium'], 'untrusted input in the console', () => {
     it('renders names as text on every page, with no script execution, CSP violation, or cross-origin request', async () => {
       const page = await openConsole(setup.browser, setup.world)
       const violations = await recordViolations(page)
-      const about = ['/rooms/names', '/rooms/names?at=2026-01-01T00:00:00Z', `/accounts/${encodeURIComponent(evil)}`]
-      for (const path of ['/overview', '/rooms', ...about, '/operations', '/callbacks', '/feed', '/audit/anomalies', '/health', '/keys']) {
+      const injectedPaths = ['/rooms/names', '/rooms/names?at=2026-01-01T00:00:00Z', `/accounts/${encodeURIComponent(xssPayload)}`]
+      for (const path of [
+        '/overview',
+        '/rooms',
+        ...injectedPaths,
+        '/operations',
+        '/callbacks',
+        '/feed',
+        '/audit/anomalies',
+        '/health',
+        '/keys',
+      ]) {
         await page.goto(`${setup.world.url}${path}`)
         await page.getByRole('heading', { level: 1 }).waitFor()
         await page.locator('.loading').first().waitFor({ state: 'detached' })
@@ -92,20 +114,20 @@ needing(['chromium'], 'untrusted input in the console', () => {
       const page = await openConsole(setup.browser, setup.world, '/rooms')
       // The list renders only the visible rows, so make the viewport tall enough for all of them.
       await page.setViewportSize({ width: 1280, height: 3_000 })
-      const roomId = page.locator('main > header code')
+      const roomIdElement = page.locator('main > header code')
       const sampledIds = roomIds.filter((_, index) => isAll || index % 3 === 0)
       const urls: string[] = []
       const idsAfterClick: (string | null)[] = []
       const idsAfterLoad: (string | null)[] = []
       for (const id of sampledIds) {
-        await page.getByRole('link', { name: nameOf(roomIds.indexOf(id)) }).click()
-        idsAfterClick.push(await roomId.textContent())
+        await page.getByRole('link', { name: getRoomName(roomIds.indexOf(id)) }).click()
+        idsAfterClick.push(await roomIdElement.textContent())
         urls.push(page.url())
         await page.goBack()
       }
       for (const url of urls) {
         await page.goto(url)
-        idsAfterLoad.push(await roomId.textContent())
+        idsAfterLoad.push(await roomIdElement.textContent())
       }
       expect([idsAfterClick, idsAfterLoad]).toEqual([sampledIds, sampledIds])
       await page.close()

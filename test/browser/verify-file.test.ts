@@ -24,7 +24,7 @@ const ledger = createFakeLedger(buildEvents(30))
 const keys = [getVerifierString(ledger.signer)]
 
 /** The result that the test page returns for a file. See `main.ts` in the test page's directory. */
-interface Said {
+interface VerificationResult {
   readonly is: string
   readonly english: readonly string[]
   readonly chinese: readonly string[]
@@ -34,48 +34,55 @@ interface Said {
 }
 
 /** Edits the lines of an export. Lines are numbered from 1, as in the verifier's messages. */
-const alter = (text: string, change: (lines: string[]) => void): string => {
+const editLines = (text: string, change: (lines: string[]) => void): string => {
   const lines = ['', ...text.split('\n')]
   change(lines)
   return lines.slice(1).join('\n')
 }
 
 it("the verifier's Chinese messages use only placeholders that also appear in the English messages", () => {
-  const unknown = Object.entries(chineseMessages).flatMap(([code, text]) =>
-    (text.match(/\{\w+\}/g) ?? []).filter((value) => !englishMessages[code as keyof typeof englishMessages].includes(value)),
+  const unknownPlaceholders = Object.entries(chineseMessages).flatMap(([code, text]) =>
+    (text.match(/\{\w+\}/g) ?? []).filter((placeholder) => !englishMessages[code as keyof typeof englishMessages].includes(placeholder)),
   )
-  expect(unknown).toEqual([])
+  expect(unknownPlaceholders).toEqual([])
 })
 
 needing(['chromium'], 'verifying an export in a browser', () => {
   describe('verifying an export in a browser', () => {
-    let folder: string
+    let directory: string
     let server: PreviewServer
     let browser: TestBrowser
     let page: Page
-    const verify = async (file: string, trusted: object = {}, abortAt?: number): Promise<Said> => {
+    const verify = async (file: string, trustOptions: object = {}, abortAt?: number): Promise<VerificationResult> => {
       await page.setInputFiles('input', file)
-      return verifyChosen(trusted, abortAt)
+      return verifyChosen(trustOptions, abortAt)
     }
-    const verifyChosen = (trusted: object = {}, abortAt?: number): Promise<Said> =>
+    const verifyChosen = (trustOptions: object = {}, abortAt?: number): Promise<VerificationResult> =>
       page.evaluate(
-        ([trusted, abortAt]) =>
-          (globalThis as unknown as { verifyChosen: (...given: unknown[]) => Promise<Said> }).verifyChosen(trusted, abortAt),
-        [{ keys, ...trusted }, abortAt] as const,
+        ([trustOptions, abortAt]) =>
+          (globalThis as unknown as { verifyChosen: (...args: unknown[]) => Promise<VerificationResult> }).verifyChosen(
+            trustOptions,
+            abortAt,
+          ),
+        [{ keys, ...trustOptions }, abortAt] as const,
       )
-    const verifyText = async (text: string, trusted?: object, name = 'export.ndjson'): Promise<Said> => {
-      await writeFile(join(folder, name), text)
-      return verify(join(folder, name), trusted)
+    const verifyText = async (text: string, trustOptions?: object, name = 'export.ndjson'): Promise<VerificationResult> => {
+      await writeFile(join(directory, name), text)
+      return verify(join(directory, name), trustOptions)
     }
 
     beforeAll(async () => {
-      folder = await mkdtemp(join(tmpdir(), 'room-ledger-verifying-'))
-      const outDir = join(folder, 'page')
-      const shared = { configFile: false, root, logLevel: 'warn' } as const
-      await build({ ...shared, resolve: { conditions: ['source', 'browser', 'import', 'default'] }, build: { outDir, emptyOutDir: true } })
+      directory = await mkdtemp(join(tmpdir(), 'room-ledger-verifying-'))
+      const outDir = join(directory, 'page')
+      const viteConfig = { configFile: false, root, logLevel: 'warn' } as const
+      await build({
+        ...viteConfig,
+        resolve: { conditions: ['source', 'browser', 'import', 'default'] },
+        build: { outDir, emptyOutDir: true },
+      })
       // Use a CSP as strict as the one that the service sends with the console.
       const headers = { 'Content-Security-Policy': "default-src 'self'" }
-      server = await preview({ ...shared, build: { outDir }, preview: { host: '127.0.0.1', port: 0, headers } })
+      server = await preview({ ...viteConfig, build: { outDir }, preview: { host: '127.0.0.1', port: 0, headers } })
       browser = await startBrowser(pathOf('chromium')!)
       page = await browser.open()
       await page.goto(server.resolvedUrls!.local[0]!)
@@ -84,7 +91,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     afterAll(async () => {
       await browser.close()
       await server.close()
-      await rm(folder, { recursive: true })
+      await rm(directory, { recursive: true })
     })
 
     it('verifies a genuine export and reports the result in English and Chinese', async () => {
@@ -110,20 +117,20 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       ['removed', (lines) => void lines.splice(9, 1), /^An event was removed before line 9 /],
       ['inserted', (lines) => void lines.splice(9, 0, lines[20]!), /^Line 9 was inserted/],
       ['moved', (lines) => void lines.splice(25, 0, ...lines.splice(5, 1)), /^Line 5 was moved/],
-    ])('reports the same messages as the CLI when an event was %s', async (_, change, sentence) => {
-      const text = alter(await ledger.export(), change)
+    ])('reports the same messages as the CLI when an event was %s', async (_, change, expectedMessage) => {
+      const text = editLines(await ledger.export(), change)
       const { is, english } = await verifyText(text)
       expect(is).toBe('not-verified')
-      expect(english).toContainEqual(expect.stringMatching(sentence))
-      expect(english).toEqual(describeVerdict(await ledger.verify(text)).map((said) => formatVerifierMessage(said)))
+      expect(english).toContainEqual(expect.stringMatching(expectedMessage))
+      expect(english).toEqual(describeVerdict(await ledger.verify(text)).map((message) => formatVerifierMessage(message)))
     })
 
     it('reports how many events were erased, and when', async () => {
-      const erased = createFakeLedger(
+      const erasedLedger = createFakeLedger(
         withErasure(buildEvents(30), ({ revision }) => revision < 2),
         ledger.signer,
       )
-      const { is, english, chinese } = await verifyText(await erased.export())
+      const { is, english, chinese } = await verifyText(await erasedLedger.export())
       expect([is, english.at(-1), chinese.at(-1)]).toEqual([
         'verified',
         '6 events were erased on 2026-03-01.',
@@ -150,9 +157,9 @@ needing(['chromium'], 'verifying an export in a browser', () => {
 
     it("reports an error for another ledger's key, an invalid key, or an invalid key rotation", async () => {
       const text = await ledger.export()
-      const other = getVerifierString(createSigner(generateKey()))
-      expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint on line 32 is not signed by the provided key/)
-      expect(await verifyText(text, { keys: [other, ...keys] })).toMatchObject({ is: 'verified' })
+      const otherKey = getVerifierString(createSigner(generateKey()))
+      expect((await verifyText(text, { keys: [otherKey] })).english[1]).toMatch(/checkpoint on line 32 is not signed by the provided key/)
+      expect(await verifyText(text, { keys: [otherKey, ...keys] })).toMatchObject({ is: 'verified' })
       expect(await verifyText(text, { keys: ['nonsense'] })).toMatchObject({
         is: 'invalid-key',
         english: [expect.stringContaining('neither PEM')],
@@ -164,8 +171,8 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       const csv = await verifyText('index,eventId\r\n0,a\r\n', {}, 'all.csv')
       expect(csv).toMatchObject({ is: 'not-an-export', english: [expect.stringMatching(/^all\.csv is not an NDJSON export/)] })
       const text = await ledger.export()
-      for (const part of ['', text.slice(0, text.length / 2)]) {
-        expect(await verifyText(part)).toMatchObject({
+      for (const truncatedText of ['', text.slice(0, text.length / 2)]) {
+        expect(await verifyText(truncatedText)).toMatchObject({
           is: 'not-verified',
           english: expect.arrayContaining([expect.stringContaining('was cut off')]),
         })
@@ -173,13 +180,13 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     })
 
     it('asks the user to select the file again if it changed after being selected', async () => {
-      const file = join(folder, 'chosen.ndjson')
+      const file = join(directory, 'chosen.ndjson')
       await writeFile(file, await ledger.export())
-      const written = new Date('2026-01-01')
-      await utimes(file, written, written)
+      const modifiedAt = new Date('2026-01-01')
+      await utimes(file, modifiedAt, modifiedAt)
       await page.setInputFiles('input', file)
       // Chromium snapshots a file when its metadata is first read, and only detects changes made after that.
-      expect(await page.evaluate(`document.querySelector('input').files[0].lastModified`)).toBe(written.getTime())
+      expect(await page.evaluate(`document.querySelector('input').files[0].lastModified`)).toBe(modifiedAt.getTime())
       await writeFile(file, 'something else')
       expect(await verifyChosen()).toMatchObject({ is: 'unreadable', english: ['chosen.ndjson cannot be read. Choose it again.'] })
     })
@@ -189,20 +196,20 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     })
 
     describe('with a 20 MB export', () => {
-      const file = (): string => join(folder, 'large.ndjson')
-      const large = createFakeLedger(buildEvents(35_000, 100))
-      const trusted = { keys: [getVerifierString(large.signer)] }
+      const getLargeFile = (): string => join(directory, 'large.ndjson')
+      const largeLedger = createFakeLedger(buildEvents(35_000, 100))
+      const trustOptions = { keys: [getVerifierString(largeLedger.signer)] }
       beforeAll(async () => {
-        const out = createWriteStream(file())
-        const checkpoint = { size: large.size, origin: large.signer.name, note: large.checkpoint() }
-        for await (const line of writeNdjson(large, { filter: {}, checkpoint, signer: large.signer })) {
-          out.write(line)
+        const output = createWriteStream(getLargeFile())
+        const checkpoint = { size: largeLedger.size, origin: largeLedger.signer.name, note: largeLedger.checkpoint() }
+        for await (const line of writeNdjson(largeLedger, { filter: {}, checkpoint, signer: largeLedger.signer })) {
+          output.write(line)
         }
-        await once(out.end(), 'finish')
+        await once(output.end(), 'finish')
       })
 
       it('verifies the export and reports progress without blocking the page', async () => {
-        const { is, progress, maxTask } = await verify(file(), trusted)
+        const { is, progress, maxTask } = await verify(getLargeFile(), trustOptions)
         expect(is).toBe('verified')
         expect(maxTask).toBeLessThan(100)
         expect(progress.length).toBeGreaterThan(10)
@@ -210,7 +217,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       })
 
       it('terminates the worker when verification is canceled', async () => {
-        await expect(verify(file(), trusted, 1)).rejects.toThrow('canceled by the user')
+        await expect(verify(getLargeFile(), trustOptions, 1)).rejects.toThrow('canceled by the user')
         await expect.poll(() => page.workers().length).toBe(0)
       })
     })

@@ -16,7 +16,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from './support/compose-model.js'
 
-const settings = [
+const configFiles = [
   'build.ts',
   'nest-cli.json',
   'package.json',
@@ -27,71 +27,71 @@ const settings = [
   'apps/console/tsconfig.json',
   'apps/console/vite.config.ts',
 ]
-const main = 'apps/cli/src/main'
-const other = 'libs/room/src/other'
-const texts = 'apps/console/src/texts.ts'
+const mainModule = 'apps/cli/src/main'
+const otherModule = 'libs/room/src/other'
+const textsFile = 'apps/console/src/texts.ts'
 
 /** These tests share one directory, and each leaves it fully built. */
 describe('the build', () => {
-  let folder: string
-  const at = (name: string): string => join(folder, name)
+  let directory: string
+  const resolvePath = (name: string): string => join(directory, name)
   const write = (name: string, text: string): void => {
-    mkdirSync(join(at(name), '..'), { recursive: true })
-    writeFileSync(at(name), text)
+    mkdirSync(join(resolvePath(name), '..'), { recursive: true })
+    writeFileSync(resolvePath(name), text)
   }
-  const build = (): void => void execFileSync(process.execPath, ['build.ts'], { cwd: folder, stdio: 'pipe' })
-  /** Returns the console files that a browser loads. */
-  const consoleScript = (): string => {
-    const [, address] = /<script [^>]*src="([^"]+)"/.exec(readFileSync(at('dist/apps/console/index.html'), 'utf8'))!
-    return readFileSync(at(`dist/apps/console${address}`), 'utf8')
+  const build = (): void => void execFileSync(process.execPath, ['build.ts'], { cwd: directory, stdio: 'pipe' })
+  /** Returns the contents of the script that the console's index.html loads. */
+  const readConsoleScript = (): string => {
+    const [, scriptPath] = /<script [^>]*src="([^"]+)"/.exec(readFileSync(resolvePath('dist/apps/console/index.html'), 'utf8'))!
+    return readFileSync(resolvePath(`dist/apps/console${scriptPath}`), 'utf8')
   }
   /** Returns the modification time of every output file. */
-  const written = (): Map<string, bigint> =>
+  const readModificationTimes = (): Map<string, bigint> =>
     new Map(
-      readdirSync(at('dist'), { recursive: true, encoding: 'utf8' })
-        .filter((name) => statSync(at(`dist/${name}`)).isFile())
-        .map((name) => [name, statSync(at(`dist/${name}`), { bigint: true }).mtimeNs]),
+      readdirSync(resolvePath('dist'), { recursive: true, encoding: 'utf8' })
+        .filter((name) => statSync(resolvePath(`dist/${name}`)).isFile())
+        .map((name) => [name, statSync(resolvePath(`dist/${name}`), { bigint: true }).mtimeNs]),
     )
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-build-'))
-    for (const name of settings) {
-      cpSync(join(root, name), at(name))
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-build-'))
+    for (const name of configFiles) {
+      cpSync(join(root, name), resolvePath(name))
     }
-    symlinkSync(join(root, 'node_modules'), at('node_modules'))
-    write(`${main}.ts`, 'export const main: number = 1\n')
-    write(`${other}.ts`, 'export const other: number = 1\n')
+    symlinkSync(join(root, 'node_modules'), resolvePath('node_modules'))
+    write(`${mainModule}.ts`, 'export const main: number = 1\n')
+    write(`${otherModule}.ts`, 'export const other: number = 1\n')
     write('libs/live-engine/src/sdk/index.ts', 'export {}\n')
     write('apps/console/index.html', '<!doctype html><title>Console</title><script type="module" src="/src/main.tsx"></script>\n')
     write('apps/console/src/main.tsx', `import { title } from './texts.js'\ndocument.title = title\n`)
-    write(texts, `export const title: string = 'Rooms'\n`)
+    write(textsFile, `export const title: string = 'Rooms'\n`)
     build()
   })
-  afterAll(() => rmSync(folder, { recursive: true }))
+  afterAll(() => rmSync(directory, { recursive: true }))
 
   it('writes nothing when no source has changed', () => {
-    const before = written()
+    const before = readModificationTimes()
     build()
-    expect(written()).toEqual(before)
+    expect(readModificationTimes()).toEqual(before)
   })
 
   it('recompiles only the source file that changed', () => {
-    const before = written()
-    write(`${main}.ts`, 'export const main: number = 2\n')
+    const before = readModificationTimes()
+    write(`${mainModule}.ts`, 'export const main: number = 2\n')
     build()
-    expect(readFileSync(at(`dist/${main}.js`), 'utf8')).toContain('main = 2')
-    expect(written().get(`${other}.js`)).toBe(before.get(`${other}.js`))
+    expect(readFileSync(resolvePath(`dist/${mainModule}.js`), 'utf8')).toContain('main = 2')
+    expect(readModificationTimes().get(`${otherModule}.js`)).toBe(before.get(`${otherModule}.js`))
   })
 
   it('rebuilds the console when one of its strings changes', () => {
-    expect(consoleScript()).toContain('Rooms')
-    write(texts, `export const title: string = 'All rooms'\n`)
+    expect(readConsoleScript()).toContain('Rooms')
+    write(textsFile, `export const title: string = 'All rooms'\n`)
     build()
-    expect(consoleScript()).toContain('All rooms')
+    expect(readConsoleScript()).toContain('All rooms')
   })
 
   it('restores missing and truncated output files', () => {
-    const files = [at(`dist/${main}.js`), at(`dist/${other}.js`)] as const
+    const files = [resolvePath(`dist/${mainModule}.js`), resolvePath(`dist/${otherModule}.js`)] as const
     const before = files.map((file) => readFileSync(file, 'utf8'))
     rmSync(files[0])
     writeFileSync(files[1], '')
@@ -100,9 +100,9 @@ describe('the build', () => {
   })
 
   it('removes the output of a deleted source file', () => {
-    rmSync(at(`${other}.ts`))
+    rmSync(resolvePath(`${otherModule}.ts`))
     build()
-    expect(existsSync(at(`dist/${other}.js`))).toBe(false)
-    expect(existsSync(at(`dist/${main}.js`))).toBe(true)
+    expect(existsSync(resolvePath(`dist/${otherModule}.js`))).toBe(false)
+    expect(existsSync(resolvePath(`dist/${mainModule}.js`))).toBe(true)
   })
 })

@@ -10,7 +10,7 @@ import { root } from './support/compose-model.js'
  * A fake es-gencert-cli 1.0.2. Like the real tool, it takes the same options, rejects an existing directory, and sets the same file
  * modes. Its certificates are plain text that names the subject and the signer.
  */
-const standIn = `#!/usr/bin/env bash
+const fakeCertificateTool = `#!/usr/bin/env bash
 set -eu
 command=$1; shift
 while [ $# -gt 0 ]; do case $1 in
@@ -27,40 +27,46 @@ fi
 `
 
 describe('the certificate script', () => {
-  let folder: string
+  let directory: string
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-certificates-'))
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-certificates-'))
     for (const name of ['bin', 'authority', 'trusted', 'nodes/node1', 'nodes/node2']) {
-      await mkdir(join(folder, name), { recursive: true })
+      await mkdir(join(directory, name), { recursive: true })
     }
-    await writeFile(join(folder, 'bin/es-gencert-cli'), standIn)
-    await chmod(join(folder, 'bin/es-gencert-cli'), 0o755)
+    await writeFile(join(directory, 'bin/es-gencert-cli'), fakeCertificateTool)
+    await chmod(join(directory, 'bin/es-gencert-cli'), 0o755)
   })
-  afterEach(() => rm(folder, { recursive: true, force: true }))
+  afterEach(() => rm(directory, { recursive: true, force: true }))
 
   const run = (...args: string[]) =>
     promisify(execFile)('bash', [join(root, 'deploy/cluster/make-certificates.sh'), ...args], {
       env: {
-        PATH: `${join(folder, 'bin')}:${process.env['PATH']}`,
-        COUNTER: join(folder, 'counter'),
-        AUTHORITY: join(folder, 'authority'),
-        TRUSTED: join(folder, 'trusted'),
-        NODES_FOLDER: join(folder, 'nodes'),
+        PATH: `${join(directory, 'bin')}:${process.env['PATH']}`,
+        COUNTER: join(directory, 'counter'),
+        AUTHORITY: join(directory, 'authority'),
+        TRUSTED: join(directory, 'trusted'),
+        NODES_FOLDER: join(directory, 'nodes'),
         NODES: 'node1 node2',
         NODE_OWNER: `${process.getuid!()}:${process.getgid!()}`,
       },
     })
-  const text = async (file: string): Promise<string> => (await readFile(join(folder, file), 'utf8')).trim()
-  const nodes = () => Promise.all([text('nodes/node1/node.crt'), text('nodes/node2/node.crt')])
-  const trusted = async () => ({ files: await readdir(join(folder, 'trusted/authorities')), all: await text('trusted/ca.crt') })
+  const readText = async (file: string): Promise<string> => (await readFile(join(directory, file), 'utf8')).trim()
+  const readNodeCertificates = () => Promise.all([readText('nodes/node1/node.crt'), readText('nodes/node2/node.crt')])
+  const readTrustStore = async () => ({
+    files: await readdir(join(directory, 'trusted/authorities')),
+    all: await readText('trusted/ca.crt'),
+  })
 
   it('creates a CA and a certificate for each node on the first run', async () => {
     await run()
-    expect(await nodes()).toEqual(['2 for node1,localhost 127.0.0.1 by authority 1', '3 for node2,localhost 127.0.0.1 by authority 1'])
-    expect(await text('nodes/node1/node.key')).toBe('key 2')
-    expect(await trusted()).toEqual({ files: ['current.crt'], all: 'authority 1' })
-    const mode = async (file: string): Promise<number> => (await stat(join(folder, file))).mode & 0o777
-    expect([await mode('nodes/node1/node.key'), await mode('nodes/node1/node.crt'), await mode('trusted/ca.crt')]).toEqual([
+    expect(await readNodeCertificates()).toEqual([
+      '2 for node1,localhost 127.0.0.1 by authority 1',
+      '3 for node2,localhost 127.0.0.1 by authority 1',
+    ])
+    expect(await readText('nodes/node1/node.key')).toBe('key 2')
+    expect(await readTrustStore()).toEqual({ files: ['current.crt'], all: 'authority 1' })
+    const readMode = async (file: string): Promise<number> => (await stat(join(directory, file))).mode & 0o777
+    expect([await readMode('nodes/node1/node.key'), await readMode('nodes/node1/node.crt'), await readMode('trusted/ca.crt')]).toEqual([
       0o400, 0o444, 0o644,
     ])
   })
@@ -68,50 +74,53 @@ describe('the certificate script', () => {
   it('creates only the certificates that are missing', async () => {
     await run()
     await run('make')
-    expect(await nodes()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^3 /)])
-    await rm(join(folder, 'nodes/node2'), { recursive: true })
-    await mkdir(join(folder, 'nodes/node2'))
+    expect(await readNodeCertificates()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^3 /)])
+    await rm(join(directory, 'nodes/node2'), { recursive: true })
+    await mkdir(join(directory, 'nodes/node2'))
     await run('make')
-    expect(await nodes()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^4 .* by authority 1$/)])
+    expect(await readNodeCertificates()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^4 .* by authority 1$/)])
   })
 
   it('renews every node certificate with the same CA', async () => {
     await run()
     await run('renew')
-    expect(await nodes()).toEqual([expect.stringMatching(/^4 .* by authority 1$/), expect.stringMatching(/^5 .* by authority 1$/)])
-    expect(await text('nodes/node2/node.key')).toBe('key 5')
-    expect(await readdir(join(folder, 'nodes/node1'))).toEqual(['node.crt', 'node.key'])
+    expect(await readNodeCertificates()).toEqual([
+      expect.stringMatching(/^4 .* by authority 1$/),
+      expect.stringMatching(/^5 .* by authority 1$/),
+    ])
+    expect(await readText('nodes/node2/node.key')).toBe('key 5')
+    expect(await readdir(join(directory, 'nodes/node1'))).toEqual(['node.crt', 'node.key'])
   })
 
   it('trusts both CAs after a rotation, until the old CA is removed', async () => {
     await run()
     await run('new-authority')
-    expect(await trusted()).toEqual({ files: ['current.crt', 'previous.crt'], all: 'authority 4\nauthority 1' })
+    expect(await readTrustStore()).toEqual({ files: ['current.crt', 'previous.crt'], all: 'authority 4\nauthority 1' })
     await run('renew')
-    expect((await nodes()).every((one) => one.endsWith('by authority 4'))).toBe(true)
+    expect((await readNodeCertificates()).every((certificate) => certificate.endsWith('by authority 4'))).toBe(true)
     await run('make')
-    expect((await trusted()).files).toEqual(['current.crt', 'previous.crt'])
+    expect((await readTrustStore()).files).toEqual(['current.crt', 'previous.crt'])
     await run('forget-authority')
-    expect(await trusted()).toEqual({ files: ['current.crt'], all: 'authority 4' })
+    expect(await readTrustStore()).toEqual({ files: ['current.crt'], all: 'authority 4' })
   })
 
   it('starts from scratch when a failed run left a directory behind', async () => {
-    await mkdir(join(folder, 'authority/new'))
-    await mkdir(join(folder, 'nodes/node1/new'))
+    await mkdir(join(directory, 'authority/new'))
+    await mkdir(join(directory, 'nodes/node1/new'))
     await run()
-    expect(await nodes()).toEqual([expect.stringContaining('authority 1'), expect.stringContaining('authority 1')])
+    expect(await readNodeCertificates()).toEqual([expect.stringContaining('authority 1'), expect.stringContaining('authority 1')])
   })
 
   it('keeps the old CA if the certificate tool exits successfully but does not create a new CA', async () => {
     await run()
-    await writeFile(join(folder, 'bin/es-gencert-cli'), '#!/bin/sh\nexit 0\n')
+    await writeFile(join(directory, 'bin/es-gencert-cli'), '#!/bin/sh\nexit 0\n')
     await expect(run('new-authority')).rejects.toMatchObject({ code: 1 })
-    expect(await text('authority/current/ca.crt')).toBe('authority 1')
-    expect((await trusted()).files).toEqual(['current.crt'])
+    expect(await readText('authority/current/ca.crt')).toBe('authority 1')
+    expect((await readTrustStore()).files).toEqual(['current.crt'])
   })
 
-  it('changes nothing for an unknown command', async () => {
+  it('rejects an unknown command without creating a CA', async () => {
     await expect(run('destroy')).rejects.toMatchObject({ code: 64 })
-    expect(await readdir(join(folder, 'authority'))).toEqual([])
+    expect(await readdir(join(directory, 'authority'))).toEqual([])
   })
 })

@@ -13,49 +13,49 @@ describe.each([
   ['docker compose --profile monitoring up', ['monitoring']],
 ])('the configuration for "%s"', (_, profiles) => {
   const model = resolve(profiles)
-  const each = Object.entries(model.services)
-  const lasting = each.filter(([, { restart }]) => restart !== undefined)
+  const serviceEntries = Object.entries(model.services)
+  const longRunningServices = serviceEntries.filter(([, { restart }]) => restart !== undefined)
 
   if (composeCommand) {
     it('is parsed the same way by Docker Compose and by the test parser', () => {
-      const read = resolveWithoutDocker(profiles)
+      const parsedModel = resolveWithoutDocker(profiles)
       // Our parser lists all volumes in the file, while Compose lists only those of the active profiles.
-      expect({ ...resolveWithCompose(profiles), volumes: read.volumes }).toEqual(read)
+      expect({ ...resolveWithCompose(profiles), volumes: parsedModel.volumes }).toEqual(parsedModel)
     })
   }
 
-  it.each(each)('pins the image of %s to an exact tag', (_name, { image, built }) => {
+  it.each(serviceEntries)('pins the image of %s to an exact tag', (_name, { image, built }) => {
     const tag = /:([^/:]+)$/.exec(image)?.[1]
     expect(tag).toMatch(/^v?\d+\.\d+\.\d+/)
     expect(image).toMatch(built ? `room-ledger:${version}` : /^(?!room-ledger:)/)
   })
 
-  it.each(each)('sets memory and process limits for %s', (_name, { limited }) => {
+  it.each(serviceEntries)('sets memory and process limits for %s', (_name, { limited }) => {
     expect(limited).toBe(true)
   })
 
-  it.each(lasting)(
+  it.each(longRunningServices)(
     'restarts %s automatically, and defines a health check that dependent services wait for',
     (name, { healthcheck, restart }) => {
       expect(restart).toBe('unless-stopped')
       expect(healthcheck?.[0]).toBe('CMD')
-      const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
+      const conditions = serviceEntries.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
       expect(conditions.filter((condition) => condition !== 'service_healthy')).toEqual([])
     },
   )
 
   it('runs one-off jobs to completion before their dependents start', () => {
-    for (const [name] of each.filter(([, { restart }]) => restart === undefined)) {
-      const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
+    for (const [name] of serviceEntries.filter(([, { restart }]) => restart === undefined)) {
+      const conditions = serviceEntries.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
       expect(new Set(conditions)).toEqual(new Set(['service_completed_successfully']))
     }
   })
 
-  it.each(each)('makes %s depend only on services that are enabled', (_name, { dependsOn }) => {
+  it.each(serviceEntries)('makes %s depend only on services that are enabled', (_name, { dependsOn }) => {
     expect(Object.keys(dependsOn).filter((name) => !(name in model.services))).toEqual([])
   })
 
-  it.each(each.filter(([, { built }]) => built))('runs %s as a non-root user on a read-only file system', (_name, service) => {
+  it.each(serviceEntries.filter(([, { built }]) => built))('runs %s as a non-root user on a read-only file system', (_name, service) => {
     expect(service.user).toMatch(/^[1-9]\d*:[1-9]\d*$/)
     expect(service).toMatchObject({
       readOnly: true,
@@ -67,24 +67,29 @@ describe.each([
     expect(service.mounts.filter(({ type }) => type === 'bind')).toEqual([])
   })
 
-  it.each(each)('prevents %s from gaining privileges and publishes its ports on loopback only', (_name, { securityOpt, ports }) => {
-    expect(securityOpt).toContain('no-new-privileges:true')
-    for (const port of ports) {
-      expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
-    }
-  })
+  it.each(serviceEntries)(
+    'prevents %s from gaining privileges and publishes its ports on loopback only',
+    (_name, { securityOpt, ports }) => {
+      expect(securityOpt).toContain('no-new-privileges:true')
+      for (const port of ports) {
+        expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
+      }
+    },
+  )
 
-  it.each(each)('mounts only existing volumes and files in %s', (_name, { mounts }) => {
-    const isThere = ({ type, source }: Mount): boolean =>
+  it.each(serviceEntries)('mounts only existing volumes and files in %s', (_name, { mounts }) => {
+    const mountExists = ({ type, source }: Mount): boolean =>
       type === 'volume' ? model.volumes.includes(source) : relative(root, source).startsWith('deploy/') && existsSync(source)
-    expect(mounts.filter((mount) => !isThere(mount))).toEqual([])
+    expect(mounts.filter((mount) => !mountExists(mount))).toEqual([])
   })
 
   it('publishes each port only once, and lets at most one container write to each volume', () => {
-    const published = each.flatMap(([, { ports }]) => ports.map((port) => port.split(':')[1]))
-    expect(published).toEqual([...new Set(published)])
-    const written = each.flatMap(([, { mounts }]) => mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source))
-    expect(written).toEqual([...new Set(written)])
+    const publishedPorts = serviceEntries.flatMap(([, { ports }]) => ports.map((port) => port.split(':')[1]))
+    expect(publishedPorts).toEqual([...new Set(publishedPorts)])
+    const writableVolumes = serviceEntries.flatMap(([, { mounts }]) =>
+      mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source),
+    )
+    expect(writableVolumes).toEqual([...new Set(writableVolumes)])
   })
 })
 
@@ -99,24 +104,27 @@ it.each(['docker-compose.yml', 'docker-compose.production.yml', 'deploy/monitori
 
 describe('the single-node and cluster setups', () => {
   it('share no resources, so they can run side by side', () => {
-    const single = new Set(Object.keys(resolve([]).services))
+    const singleNodeNames = new Set(Object.keys(resolve([]).services))
     const { services } = resolve(['cluster'])
-    const own = Object.entries(services).filter(([name]) => !single.has(name))
-    const volumes = (some: typeof own): Set<string> =>
-      new Set(some.flatMap(([, { mounts }]) => mounts.filter(({ type }) => type === 'volume').map(({ source }) => source)))
-    const others = Object.entries(services).filter(([name]) => single.has(name))
-    const theirs = volumes(others)
-    expect([...volumes(own)].filter((volume) => theirs.has(volume))).toEqual([])
-    for (const [, { dependsOn }] of own) {
-      expect(Object.keys(dependsOn).filter((name) => single.has(name))).toEqual([])
+    const clusterServices = Object.entries(services).filter(([name]) => !singleNodeNames.has(name))
+    const getVolumes = (entries: typeof clusterServices): Set<string> =>
+      new Set(entries.flatMap(([, { mounts }]) => mounts.filter(({ type }) => type === 'volume').map(({ source }) => source)))
+    const singleNodeServices = Object.entries(services).filter(([name]) => singleNodeNames.has(name))
+    const singleNodeVolumes = getVolumes(singleNodeServices)
+    expect([...getVolumes(clusterServices)].filter((volume) => singleNodeVolumes.has(volume))).toEqual([])
+    for (const [, { dependsOn }] of clusterServices) {
+      expect(Object.keys(dependsOn).filter((name) => singleNodeNames.has(name))).toEqual([])
     }
   })
 
   it('start all required containers when only `service` or `proxy` is specified', () => {
     const { services } = resolve(['cluster'])
-    const withNeeds = (name: string): string[] => [name, ...Object.keys(services[name]?.dependsOn ?? {}).flatMap(withNeeds)]
-    const single = Object.keys(resolve([]).services)
-    expect(new Set(withNeeds('service'))).toEqual(new Set(single))
-    expect(new Set(withNeeds('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => !single.includes(name))))
+    const listWithDependencies = (name: string): string[] => [
+      name,
+      ...Object.keys(services[name]?.dependsOn ?? {}).flatMap(listWithDependencies),
+    ]
+    const singleNodeNames = Object.keys(resolve([]).services)
+    expect(new Set(listWithDependencies('service'))).toEqual(new Set(singleNodeNames))
+    expect(new Set(listWithDependencies('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => !singleNodeNames.includes(name))))
   })
 })

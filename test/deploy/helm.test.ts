@@ -15,21 +15,21 @@ import { built, runProgram, urlOf } from '../support/program.js'
 import { chartDirectory, renderChart } from './support/chart.js'
 import { root } from './support/compose-model.js'
 
-const page = 'docs/how-to/run-on-kubernetes.md'
-const documentedValues = await codeOf(page, '# ledger-values.yaml')
+const guide = 'docs/how-to/run-on-kubernetes.md'
+const documentedValues = await codeOf(guide, '# ledger-values.yaml')
 const [, imageVariables] = /^ENV (.*)$/m.exec(await readFile('Dockerfile', 'utf8'))!
 const imageEnv = Object.fromEntries(imageVariables!.split(' ').map((assignment) => assignment.split('=')))
 const secretKey = crypto.getRandomValues(Buffer.alloc(32)).toString('hex')
 
-const containerOf = (resources) => resources.StatefulSet.spec.template.spec.containers[0]
-const envOf = (container): Record<string, string> => Object.fromEntries(container.env.map(({ name, value }) => [name, value]))
+const getContainer = (resources) => resources.StatefulSet.spec.template.spec.containers[0]
+const getEnv = (container): Record<string, string> => Object.fromEntries(container.env.map(({ name, value }) => [name, value]))
 
 /** Runs the guide's commands that fill the Secret. Returns the directory with its files, and the API key. */
 const createSecretFiles = async (directory: string, eventStoreUrl?: string) => {
   await writeNpx(directory, built)
   await symlink(join(root, 'deploy'), join(directory, 'deploy'))
   const env = { PATH: `${directory}:${process.env['PATH']}`, VENDOR_SECRET_KEY: secretKey, EVENT_STORE_URL: eventStoreUrl }
-  const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await codeOf(page, text)], { cwd: directory, env })
+  const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await codeOf(guide, text)], { cwd: directory, env })
   const { stdout } = await runBlock('mkdir -m 700 secrets')
   if (eventStoreUrl) {
     await runBlock('make-audit-key.mjs')
@@ -39,7 +39,7 @@ const createSecretFiles = async (directory: string, eventStoreUrl?: string) => {
 
 /** Starts the service as the container would, with a directory in place of each volume. */
 const startPod = async (container, directory: string, secretDirectory: string) => {
-  const env: Record<string, string> = { ...imageEnv, ...envOf(container) }
+  const env: Record<string, string> = { ...imageEnv, ...getEnv(container) }
   for (const { name, mountPath } of container.volumeMounts.filter((mount) => mount.name !== 'tmp')) {
     const hostPath = name === 'secrets' ? secretDirectory : join(directory, name)
     await mkdir(hostPath, { recursive: true })
@@ -79,21 +79,21 @@ needing(['helm', 'openssl'], 'the Helm chart', () => {
     const resources = renderChart('{ store: eventstoredb, replicas: 4 }')
 
     expect(resources).toMatchObject({ StatefulSet: { spec: { replicas: 4 } }, PodDisruptionBudget: { spec: { maxUnavailable: 1 } } })
-    expect(envOf(containerOf(resources))['LIVE_RATE_LIMIT']).toBe('50')
-    expect(envOf(containerOf(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
+    expect(getEnv(getContainer(resources))['LIVE_RATE_LIMIT']).toBe('50')
+    expect(getEnv(getContainer(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
   })
 
   it('the Helm chart renders numbers, including zero, and booleans as strings that the service can parse', () => {
-    const env = envOf(containerOf(renderChart('env: { LIVE_SDK_APP_ID: 1600012345, RECONCILE_RATE: 0, REQUIRE_REASON: false }')))
+    const env = getEnv(getContainer(renderChart('env: { LIVE_SDK_APP_ID: 1600012345, RECONCILE_RATE: 0, REQUIRE_REASON: false }')))
 
     expect(env).toMatchObject({ LIVE_SDK_APP_ID: '1600012345', RECONCILE_RATE: '0', REQUIRE_REASON: 'false' })
   })
 
   it('the Helm chart keeps the volume mounted in maintenance mode, but does not run the service or its probes', () => {
-    const container = containerOf(renderChart('maintenance: true'))
+    const container = getContainer(renderChart('maintenance: true'))
 
     expect(Object.keys(container).filter((name) => name === 'args' || name.endsWith('Probe'))).toEqual([])
-    expect(container.volumeMounts).toEqual(containerOf(renderChart()).volumeMounts)
+    expect(container.volumeMounts).toEqual(getContainer(renderChart()).volumeMounts)
   })
 
   it.each([
@@ -116,7 +116,7 @@ needing(['helm', 'openssl'], 'the Helm chart', () => {
       onTestFinished(() => double?.close())
       const { secretDirectory, apiKey } = await createSecretFiles(directory, double?.url)
       const resources = renderChart(documentedValues, '--set', `store=${store},env.LIVE_BASE_URL=${sandbox.url}`)
-      const container = containerOf(resources)
+      const container = getContainer(resources)
 
       const pods = []
       for (let ordinal = 0; ordinal < resources.StatefulSet.spec.replicas; ordinal++) {

@@ -21,10 +21,10 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
 
   const expectServiceAndSandbox = async (): Promise<void> => {
     const apiKey = /API key +(\S+)/.exec(program!.output())![1]
-    const owners = await fetch(`http://127.0.0.1:${env.PORT}/v1/rooms/morning-show/owners`, {
+    const response = await fetch(`http://127.0.0.1:${env.PORT}/v1/rooms/morning-show/owners`, {
       headers: { Authorization: `Bearer ${apiKey}` },
     })
-    expect(owners.status).toBe(200)
+    expect(response.status).toBe(200)
     expect(await (await fetch(`http://127.0.0.1:${env.SANDBOX_PORT}/_sandbox/rooms`)).text()).toContain('morning-show')
   }
 

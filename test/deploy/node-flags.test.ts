@@ -23,7 +23,7 @@ const reportHeapLimit = `
     return write(text, ...rest)
   }`
 
-const heapLimitOfService = async ([command, ...args]: readonly string[], env: Record<string, string> = {}): Promise<number> => {
+const readServiceHeapLimit = async ([command, ...args]: readonly string[], env: Record<string, string> = {}): Promise<number> => {
   const dataDir = mkdtempSync(join(tmpdir(), 'room-ledger-flags-'))
   const nodeOptions = `${env['NODE_OPTIONS'] ?? ''} --import="data:text/javascript,${encodeURIComponent(reportHeapLimit)}"`
   const service = startForeign(command!, args, { cwd: root, env: { ...env, PORT: '0', DATA_DIR: dataDir, NODE_OPTIONS: nodeOptions } })
@@ -35,7 +35,7 @@ const heapLimitOfService = async ([command, ...args]: readonly string[], env: Re
   return Number(/heap limit (\d+)/.exec(service.output())![1])
 }
 
-const heapLimitWith = (flags: readonly string[]): number =>
+const readHeapLimitWithFlags = (flags: readonly string[]): number =>
   Number(execFileSync(process.execPath, [...flags, '--print', 'String(v8.getHeapStatistics().heap_size_limit)'], { encoding: 'utf8' }))
 
 describe("the service's Node flags", () => {
@@ -46,14 +46,14 @@ describe("the service's Node flags", () => {
     ['the installed command', ['node', 'bin/room-ledger.js', 'serve'], {}],
     ['the installed command on the system Node', ['node', 'bin/room-ledger.js', 'serve'], { PATH: pathWithoutProjectNode }],
   ])('apply to %s', async (_name, command, env) => {
-    expect(await heapLimitOfService(command, env)).toBe(heapLimitWith(serviceNodeFlags))
+    expect(await readServiceHeapLimit(command, env)).toBe(readHeapLimitWithFlags(serviceNodeFlags))
   })
 
   it('can be overridden with NODE_OPTIONS', async () => {
     const override = '--max-old-space-size=3000'
 
-    const heapLimit = await heapLimitOfService([...imageEntryPoint, 'serve'], { NODE_OPTIONS: override })
+    const heapLimit = await readServiceHeapLimit([...imageEntryPoint, 'serve'], { NODE_OPTIONS: override })
 
-    expect(heapLimit).toBe(heapLimitWith([...serviceNodeFlags, override]))
+    expect(heapLimit).toBe(readHeapLimitWithFlags([...serviceNodeFlags, override]))
   })
 })

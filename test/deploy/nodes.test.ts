@@ -16,8 +16,8 @@ it('the Compose file defines three cluster nodes and generates a certificate for
 describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => {
   it('advertises the hostname in its TLS certificate and uses the other two cluster nodes as gossip seeds', () => {
     expect(environment).toMatchObject({ EVENTSTORE_NODE_HOST_ADVERTISE_AS: name, EVENTSTORE_REPLICATION_HOST_ADVERTISE_AS: name })
-    const others = names.filter((other) => other !== name).map((other) => `${other}:2113`)
-    expect(environment['EVENTSTORE_GOSSIP_SEED']!.split(',')).toEqual(others)
+    const otherNodes = names.filter((other) => other !== name).map((other) => `${other}:2113`)
+    expect(environment['EVENTSTORE_GOSSIP_SEED']!.split(',')).toEqual(otherNodes)
     expect(dependsOn).toEqual({ certificates: 'service_completed_successfully' })
   })
 
@@ -47,15 +47,17 @@ it('the single-node setup runs EventStoreDB in insecure mode and outside any clu
 })
 
 it('only the certificate job can access the CA key', () => {
-  const seen = Object.entries(services).filter(([, { mounts }]) => mounts.some(({ source }) => source === 'certificate-authority'))
-  expect(seen.map(([name]) => name)).toEqual(['certificates'])
+  const servicesWithCaKey = Object.entries(services).filter(([, { mounts }]) =>
+    mounts.some(({ source }) => source === 'certificate-authority'),
+  )
+  expect(servicesWithCaKey.map(([name]) => name)).toEqual(['certificates'])
 })
 
 it('the proxy balances load across both instances, checks their readiness, and never retries write requests', () => {
-  const text = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
-  expect(/reverse_proxy (.*) \{/.exec(text)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
-  expect(text).toContain('health_uri /health/ready')
+  const caddyfile = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
+  expect(/reverse_proxy (.*) \{/.exec(caddyfile)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
+  expect(caddyfile).toContain('health_uri /health/ready')
   // Without this option, the proxy retries only read requests.
-  expect(text).not.toContain('lb_retry_match')
+  expect(caddyfile).not.toContain('lb_retry_match')
   expect(Object.keys(services['proxy']!.dependsOn)).toEqual(['service-a', 'service-b'])
 })

@@ -94,7 +94,7 @@ describe('an install without development dependencies', () => {
   })
 })
 
-it('Git checks out files unchanged with core.autocrlf=true, the usual setting on Windows', () => {
+it('Git checks out files unchanged with core.autocrlf=true, the default setting on Windows', () => {
   const repository = createDirectory()
   const git = (...args: string[]) => execFileSync('git', ['-c', 'core.autocrlf=true', ...args], { cwd: repository, encoding: 'utf8' })
   const files = { 'main.ts': 'a\nb\n', run: 'a\n', 'test/fixtures/windows.csv': 'a\r\nb\n', 'picture.png': 'a\r\n' }

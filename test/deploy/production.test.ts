@@ -5,7 +5,7 @@ import { composeCommand, resolve, resolveWithCompose, resolveWithoutDocker } fro
 
 const file = 'docker-compose.production.yml'
 /** The .env file from the production guide. */
-const given = {
+const documentedEnv = {
   LIVE_BASE_URL: 'https://adminapisgp.im.qcloud.com',
   LIVE_SDK_APP_ID: '1600012345',
   LIVE_ADMIN_ACCOUNT: 'room-ledger',
@@ -16,20 +16,20 @@ const given = {
 }
 
 describe('the production Compose file', () => {
-  const { services } = resolve(['monitoring'], file, given)
+  const { services } = resolve(['monitoring'], file, documentedEnv)
   const service = services['service']!
 
   it('runs only the service by default, without a sandbox or other dependencies', () => {
-    expect(Object.keys(resolve([], file, given).services)).toEqual(['service'])
+    expect(Object.keys(resolve([], file, documentedEnv).services)).toEqual(['service'])
     expect(service.dependsOn).toEqual({})
     expect(Object.keys(services).toSorted()).toEqual(['grafana', 'prometheus', 'service'])
   })
 
   it('uses the real vendor with the documented settings and writes only to its volumes', () => {
-    const settings = loadSettings({ ...given, ...service.environment })
-    expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, live: { baseUrl: given.LIVE_BASE_URL } })
-    const written = service.mounts.filter(({ readOnly }) => !readOnly).map(({ source, target }) => [source, target])
-    expect(written).toEqual([
+    const settings = loadSettings({ ...documentedEnv, ...service.environment })
+    expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, live: { baseUrl: documentedEnv.LIVE_BASE_URL } })
+    const writableMounts = service.mounts.filter(({ readOnly }) => !readOnly).map(({ source, target }) => [source, target])
+    expect(writableMounts).toEqual([
       ['data', settings.dataDir],
       ['/mnt/checkpoints', settings.audit.checkpointSink],
     ])
@@ -47,8 +47,8 @@ describe('the production Compose file', () => {
     })
 
     it('is parsed the same way by Docker Compose and by the tests', () => {
-      const read = resolveWithoutDocker(['monitoring'], file, given)
-      expect({ ...resolveWithCompose(['monitoring'], file, given), volumes: read.volumes }).toEqual(read)
+      const parsedModel = resolveWithoutDocker(['monitoring'], file, documentedEnv)
+      expect({ ...resolveWithCompose(['monitoring'], file, documentedEnv), volumes: parsedModel.volumes }).toEqual(parsedModel)
     })
   }
 })

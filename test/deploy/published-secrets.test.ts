@@ -8,13 +8,15 @@ import { root } from './support/compose-model.js'
 /** The files that users read and copy from. Tests are excluded because they use their own secrets. */
 const files = globSync(['*.{md,yml}', 'Dockerfile', '{docs,deploy}/**/*.*', '{apps,libs}/*/src/**/*.*'], { cwd: root })
 const texts = files.map((file) => readFileSync(join(root, file), 'utf8'))
-const found = (pattern: RegExp): string[] => [...new Set(texts.flatMap((text) => [...text.matchAll(pattern)].map(([, value]) => value!)))]
+const findMatches = (pattern: RegExp): string[] => [
+  ...new Set(texts.flatMap((text) => [...text.matchAll(pattern)].map(([, value]) => value!))),
+]
 
 /** Finds assignments such as `LIVE_SECRET_KEY=…` and `SANDBOX_CALLBACK_TOKEN: &name …`. Variables and placeholders are ignored. */
-const secrets = found(
+const secrets = findMatches(
   /(?:SECRET_KEY|TOKEN|PATH_SECRET|API_KEY|\bKEY|\bSECRET)['"]?\s*[:=]\s*(?:&[\w-]+\s+)?['"]?([\w.~+-]{8,})(?=['"\s]|$)(?!['"]?\s*[,.(\]])/gm,
 ).filter((value) => !/^[A-Z_]+$/.test(value))
-const hashes = found(/"sha256": *"([\da-f]{64})"/gi)
+const hashes = findMatches(/"sha256": *"([\da-f]{64})"/gi)
 
 describe('the check for secrets that are published in the documentation and examples', () => {
   it('finds the Compose secrets, the Compose API key, and the sandbox key', () => {

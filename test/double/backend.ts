@@ -18,12 +18,12 @@ export interface Backend {
 export const createBackend = (mode: ProjectionsMode = 'all'): Backend => {
   const log = createLog()
   const manager = mode === 'none' ? undefined : createProjectionManager(log, systemProjections(mode === 'all'))
-  const endLinks = linkByCategory(log, () => runsByCategory(manager))
+  const stopLinking = linkByCategory(log, () => runsByCategory(manager))
   return {
     log,
     manager,
     close: () => {
-      endLinks()
+      stopLinking()
       manager?.close()
     },
   }

@@ -31,8 +31,8 @@ export const makeCertificate = async (notAfterDate?: Date, name = 'localhost', i
       },
     ],
   })
-  const folder = mkdtempSync(join(tmpdir(), 'eventstore-double-'))
-  const caFile = join(folder, 'ca.crt')
+  const directory = mkdtempSync(join(tmpdir(), 'eventstore-double-'))
+  const caFile = join(directory, 'ca.crt')
   writeFileSync(caFile, cert)
-  return { cert: Buffer.from(cert), key: Buffer.from(key), caFile, remove: () => rmSync(folder, { recursive: true, force: true }) }
+  return { cert: Buffer.from(cert), key: Buffer.from(key), caFile, remove: () => rmSync(directory, { recursive: true, force: true }) }
 }

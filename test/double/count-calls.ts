@@ -9,28 +9,28 @@ export interface CallCounts {
 
 export interface CallCounter extends CallCounts {
   /** Wraps a handler so that its calls are counted. */
-  counted<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handle: Handler): Handler
+  counted<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handler: Handler): Handler
 }
 
 /** Creates a counter that lets tests check which methods a client used and whether it leaked any calls. */
 export const createCallCounter = (): CallCounter => {
-  const made = new Map<string, number>()
-  const open = new Map<string, Set<EventEmitter>>()
-  const enter = (method: string, call: EventEmitter) => {
-    const calls = open.get(method) ?? new Set()
-    open.set(method, calls.add(call))
-    made.set(method, (made.get(method) ?? 0) + 1)
-    for (const end of ['cancelled', 'close', 'finish', 'error']) {
-      call.once(end, () => void calls.delete(call))
+  const totalCalls = new Map<string, number>()
+  const openCalls = new Map<string, Set<EventEmitter>>()
+  const trackCall = (method: string, call: EventEmitter) => {
+    const calls = openCalls.get(method) ?? new Set()
+    openCalls.set(method, calls.add(call))
+    totalCalls.set(method, (totalCalls.get(method) ?? 0) + 1)
+    for (const eventName of ['cancelled', 'close', 'finish', 'error']) {
+      call.once(eventName, () => void calls.delete(call))
     }
   }
   return {
-    made: (method) => made.get(method) ?? 0,
-    open: (method) => open.get(method)?.size ?? 0,
-    counted: (method, handle) =>
+    made: (method) => totalCalls.get(method) ?? 0,
+    open: (method) => openCalls.get(method)?.size ?? 0,
+    counted: (method, handler) =>
       ((call: never, ...rest: never[]) => {
-        enter(method, call)
-        return handle(call, ...rest)
-      }) as typeof handle,
+        trackCall(method, call)
+        return handler(call, ...rest)
+      }) as typeof handler,
   }
 }

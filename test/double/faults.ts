@@ -57,46 +57,46 @@ export interface FaultPlan extends Faults {
 }
 
 export const createFaults = (): FaultPlan => {
-  let planned: { fault: Fault; left: number }[] = []
-  let dice: { roll: SeededRandom; plan: RandomFaults; left: number } | undefined
-  const met: (Fault & { on: Operation })[] = []
+  let queuedFaults: { fault: Fault; left: number }[] = []
+  let randomState: { roll: SeededRandom; plan: RandomFaults; left: number } | undefined
+  const injectedFaults: (Fault & { on: Operation })[] = []
 
-  const pick = (operation: Operation): Fault | undefined => {
-    const index = planned.findIndex(({ fault }) => fault.on === undefined || fault.on === operation)
-    const found = planned[index]
-    if (found) {
-      found.left -= 1
-      if (found.left <= 0) {
-        planned.splice(index, 1)
+  const pickFault = (operation: Operation): Fault | undefined => {
+    const index = queuedFaults.findIndex(({ fault }) => fault.on === undefined || fault.on === operation)
+    const queuedFault = queuedFaults[index]
+    if (queuedFault) {
+      queuedFault.left -= 1
+      if (queuedFault.left <= 0) {
+        queuedFaults.splice(index, 1)
       }
-      return found.fault
+      return queuedFault.fault
     }
-    if (!dice || dice.left <= 0 || dice.roll() >= dice.plan.share) {
+    if (!randomState || randomState.left <= 0 || randomState.roll() >= randomState.plan.share) {
       return undefined
     }
-    const fitting = dice.plan.faults.filter(({ on }) => on === undefined || on === operation)
-    const fault = fitting[Math.floor(dice.roll() * fitting.length)]
+    const matchingFaults = randomState.plan.faults.filter(({ on }) => on === undefined || on === operation)
+    const fault = matchingFaults[Math.floor(randomState.roll() * matchingFaults.length)]
     if (fault) {
-      dice.left -= 1
+      randomState.left -= 1
     }
     return fault
   }
 
   return {
-    met,
-    next: (fault, times = 1) => void planned.push({ fault, left: times }),
-    always: (fault) => void planned.push({ fault, left: Infinity }),
+    met: injectedFaults,
+    next: (fault, times = 1) => void queuedFaults.push({ fault, left: times }),
+    always: (fault) => void queuedFaults.push({ fault, left: Infinity }),
     random: (plan) => {
-      dice = { roll: createSeededRandom(plan.seed), plan, left: plan.atMost ?? Infinity }
+      randomState = { roll: createSeededRandom(plan.seed), plan, left: plan.atMost ?? Infinity }
     },
     clear: () => {
-      planned = []
-      dice = undefined
+      queuedFaults = []
+      randomState = undefined
     },
     take: (operation) => {
-      const fault = pick(operation)
+      const fault = pickFault(operation)
       if (fault) {
-        met.push({ ...fault, on: operation })
+        injectedFaults.push({ ...fault, on: operation })
       }
       return fault
     },

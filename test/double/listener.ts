@@ -14,14 +14,14 @@ export interface Listener {
 }
 
 /** @param port the port to listen on. With 0, a free port is chosen once and reused after `close`. */
-export const createListener = (port: number, take: (socket: Socket) => void): Listener => {
+export const createListener = (port: number, onConnection: (socket: Socket) => void): Listener => {
   const sockets = new Map<string, Socket>()
-  let bound = port
+  let boundPort = port
   const server = createServer((socket) => {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`
     sockets.set(peer, socket)
     socket.on('close', () => void sockets.delete(peer)).on('error', () => undefined)
-    take(socket)
+    onConnection(socket)
   })
   const cutAll = () => {
     for (const socket of sockets.values()) {
@@ -30,11 +30,11 @@ export const createListener = (port: number, take: (socket: Socket) => void): Li
   }
   return {
     get port() {
-      return bound
+      return boundPort
     },
     open: async () => {
-      bound ||= await freePort()
-      await once(server.listen(bound, '127.0.0.1'), 'listening')
+      boundPort ||= await freePort()
+      await once(server.listen(boundPort, '127.0.0.1'), 'listening')
     },
     close: async () => {
       if (!server.listening) {

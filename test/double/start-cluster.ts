@@ -21,36 +21,36 @@ export interface Cluster {
 export const startCluster = async (size = 3): Promise<Cluster> => {
   const backend = createBackend()
   const doubles: Double[] = []
-  const dead = new Set<number>()
-  const isolated = new Set<number>()
-  const sees = (self: number, index: number): boolean => self === index || !(isolated.has(self) || isolated.has(index))
-  let leader = 0
-  const describe = (self: number): readonly ClusterMember[] =>
+  const stoppedMembers = new Set<number>()
+  const isolatedMembers = new Set<number>()
+  const canReach = (self: number, index: number): boolean => self === index || !(isolatedMembers.has(self) || isolatedMembers.has(index))
+  let leaderIndex = 0
+  const listMembers = (self: number): readonly ClusterMember[] =>
     doubles.map(({ id, port }, index) => ({
       id,
       host: '127.0.0.1',
       port,
-      isLeader: index === leader && !isolated.has(index),
-      isAlive: !dead.has(index) && sees(self, index),
+      isLeader: index === leaderIndex && !isolatedMembers.has(index),
+      isAlive: !stoppedMembers.has(index) && canReach(self, index),
       isSelf: index === self,
     }))
   for (let index = 0; index < size; index += 1) {
-    doubles.push(await startDouble({ backend, members: () => describe(index) }))
+    doubles.push(await startDouble({ backend, members: () => listMembers(index) }))
   }
   return {
     url: `esdb://${doubles.map(({ port }) => `127.0.0.1:${port}`).join(',')}?tls=false`,
     members: doubles,
     lead: (index) => {
-      leader = index
+      leaderIndex = index
     },
-    isolate: (index) => void isolated.add(index),
+    isolate: (index) => void isolatedMembers.add(index),
     stop: async (index) => {
-      dead.add(index)
+      stoppedMembers.add(index)
       await doubles[index]!.stop()
     },
     start: async (index) => {
       await doubles[index]!.start()
-      dead.delete(index)
+      stoppedMembers.delete(index)
     },
     close: async () => {
       await Promise.all(doubles.map((double) => double.close()))

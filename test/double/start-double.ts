@@ -66,13 +66,13 @@ export interface Double {
    * Stops listening but keeps the log. With `graceful`, live subscribers are notified first, as in an orderly server shutdown.
    * The connections are then destroyed when `heard` resolves, or after 20 ms by default.
    */
-  stop(how?: { readonly graceful?: boolean; readonly heard?: Promise<unknown> }): Promise<void>
+  stop(options?: { readonly graceful?: boolean; readonly heard?: Promise<unknown> }): Promise<void>
   /** Removes deleted, truncated, and expired events from the log, as `POST /admin/scavenge` does. */
   scavenge(): void
   /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
   backUp(): () => Promise<void>
   /** Restarts on the same port. Unless `forgetIds` is false, the cache of event IDs is cleared, as on a restarted server. */
-  start(how?: { readonly forgetIds?: boolean }): Promise<void>
+  start(options?: { readonly forgetIds?: boolean }): Promise<void>
   close(): Promise<void>
 }
 
@@ -94,14 +94,14 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     : ServerCredentials.createInsecure()
   const injector = server.createConnectionInjector(credentials)
   const listener = createListener(port, (socket) => injector.injectConnection(socket))
-  const alone = (): readonly ClusterMember[] => [
+  const listSingleMember = (): readonly ClusterMember[] => [
     { id, host: '127.0.0.1', port: listener.port, isLeader: true, isAlive: true, isSelf: true },
   ]
   const node: ServerNode = {
     log,
     faults,
     access: createAccessControl(log, users),
-    members: options.members ?? alone,
+    members: options.members ?? listSingleMember,
     liveBuffer,
     live: new Set(),
     looked: 0,
@@ -125,16 +125,16 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
   server.addService(ServerFeaturesService, serverFeatures(node, pathsOf(...services)))
   await listener.open()
 
-  const endLive = (why: ReturnType<typeof createSlowConsumerFailure>) => {
-    for (const end of node.live) {
-      end(why)
+  const endSubscriptions = (failure: ReturnType<typeof createSlowConsumerFailure>) => {
+    for (const endSubscription of node.live) {
+      endSubscription(failure)
     }
   }
-  const urlAs = (login: string) =>
+  const buildUrl = (login: string) =>
     `esdb://${login}127.0.0.1:${listener.port}?tls=${tls}${certificate ? `&tlsCAFile=${certificate.caFile}` : ''}`
   return {
-    url: urlAs(''),
-    urlAs: (user, password) => urlAs(`${encodeURIComponent(user)}:${encodeURIComponent(password)}@`),
+    url: buildUrl(''),
+    urlAs: (user, password) => buildUrl(`${encodeURIComponent(user)}:${encodeURIComponent(password)}@`),
     port: listener.port,
     id,
     log,
@@ -144,11 +144,11 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     get looked() {
       return node.looked
     },
-    dropSubscriptions: () => endLive(createSlowConsumerFailure()),
+    dropSubscriptions: () => endSubscriptions(createSlowConsumerFailure()),
     cutConnections: () => listener.cutAll(),
     stop: async ({ graceful = false, heard } = {}) => {
       if (graceful) {
-        endLive(failures.stopping())
+        endSubscriptions(failures.stopping())
         await (heard ?? new Promise((resolve) => setTimeout(resolve, 20)))
       }
       await listener.close()

@@ -12,24 +12,21 @@ import {
 import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 import { edgeCaseRooms, type EdgeCaseRoom } from './edge-case-rooms.js'
 
-/**
- * The events of one room's stream, and any special handling of that stream.
- * @schemaName Room
- */
+/** The events of one room's stream, and any special handling of that stream. */
 export interface CorpusRoom extends Omit<EdgeCaseRoom, 'events'> {
   readonly id: string
   readonly events: readonly EventToAppend[]
 }
 
-const rooms = 200
+const randomRoomCount = 200
 const person = fc.constantFrom('ann', 'ben', 'carla', '144115216631667826', 'Zoë', '管理员', 'user:7')
 const text = fc.oneof(fc.constantFrom('a', 'b', 'First', ''), fc.string({ unit: 'grapheme', maxLength: 12 }), fc.string({ maxLength: 12 }))
 const key = fc.constantFrom('level', 'theme', 'k', 'toString', '__proto__', 'ключ', 'a.b')
 /** There are few distinct timestamps, so that many facts tie and are ordered by rank and ID. */
-const moment = fc.integer({ min: 0, max: 40 }).map((n) => n * 250)
+const timeMs = fc.integer({ min: 0, max: 40 }).map((n) => n * 250)
 const operation = fc.integer({ min: 1, max: 80 }).map((n) => `operation-${n}`)
-const requested = ['RoomCreationRequested', 'RoomUpdateRequested', 'OwnerChangeRequested', 'RoomDestructionRequested'] as const
-const outcomes = ['RequestAccepted', 'RequestRejected', 'RequestUnresolved'] as const
+const requestTypes = ['RoomCreationRequested', 'RoomUpdateRequested', 'OwnerChangeRequested', 'RoomDestructionRequested'] as const
+const outcomeTypes = ['RequestAccepted', 'RequestRejected', 'RequestUnresolved'] as const
 const actor = fc.record({ kind: fc.constantFrom('account', 'apiClient', 'system'), id: person })
 
 const info: fc.Arbitrary<JsonObject> = fc.record(
@@ -46,7 +43,7 @@ const info: fc.Arbitrary<JsonObject> = fc.record(
 
 const factAt = (ms: number, metadata: JsonObject): fc.Arbitrary<ProjectionInputEvent> =>
   fc.oneof(
-    { weight: 4, arbitrary: info.map((changed) => createHistoryFact(ms, 'RoomUpdated', { info: changed }, metadata)) },
+    { weight: 4, arbitrary: info.map((roomInfo) => createHistoryFact(ms, 'RoomUpdated', { info: roomInfo }, metadata)) },
     { weight: 4, arbitrary: fc.tuple(person, person).map(([from, to]) => createHistoryFact(ms, 'OwnerChanged', { from, to }, metadata)) },
     {
       weight: 2,
@@ -62,17 +59,17 @@ const factAt = (ms: number, metadata: JsonObject): fc.Arbitrary<ProjectionInputE
         .tuple(fc.constantFrom('add', 'delete'), fc.array(person, { maxLength: 3 }))
         .map(([change, admins]) => createHistoryFact(ms, 'RoomAdminsChanged', { change, admins }, metadata)),
     },
-    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => createdFact(ms, shown, owner)) },
-    { weight: 1, arbitrary: info.map((shown) => createdFactWithCoarseTime(ms, shown)) },
+    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, roomInfo]) => createdFact(ms, roomInfo, owner)) },
+    { weight: 1, arbitrary: info.map((roomInfo) => createdFactWithCoarseTime(ms, roomInfo)) },
     {
       weight: 1,
       arbitrary: fc.constantFrom('DestroyByUser', 'DestroyBySystem', null).map((cause) => destroyedFact(ms, cause, { roomName: 'Last' })),
     },
-    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => observedFact(ms, owner, shown)) },
+    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, roomInfo]) => observedFact(ms, owner, roomInfo)) },
     { weight: 1, arbitrary: fc.constant(observedMissingFact(ms)) },
   )
 const request = fc
-  .tuple(moment, fc.constantFrom(...requested), operation, fc.option(text, { nil: undefined }))
+  .tuple(timeMs, fc.constantFrom(...requestTypes), operation, fc.option(text, { nil: undefined }))
   .map(([ms, type, operationId, reason]) =>
     createHistoryFact(ms, type, {
       operationId,
@@ -82,18 +79,21 @@ const request = fc
     }),
   )
 const outcome = fc
-  .tuple(moment, fc.constantFrom(...outcomes), operation)
+  .tuple(timeMs, fc.constantFrom(...outcomeTypes), operation)
   .map(([ms, type, operationId]) => createHistoryFact(ms, type, { operationId, vendor: { requestId: 'r', errorCode: 0 } }))
 const metadata: fc.Arbitrary<JsonObject> = fc.oneof(
-  { weight: 3, arbitrary: actor.map((by) => ({ actor: by })) },
-  { weight: 1, arbitrary: fc.tuple(actor, operation).map(([by, operationId]) => ({ actor: by, operationId, attribution: 'unique' })) },
+  { weight: 3, arbitrary: actor.map((factActor) => ({ actor: factActor })) },
   {
     weight: 1,
-    arbitrary: moment.map((ms) => ({ timeSource: 'observed', occurredAfter: new Date(ms).toISOString(), source: 'reconciliation' })),
+    arbitrary: fc.tuple(actor, operation).map(([factActor, operationId]) => ({ actor: factActor, operationId, attribution: 'unique' })),
+  },
+  {
+    weight: 1,
+    arbitrary: timeMs.map((ms) => ({ timeSource: 'observed', occurredAfter: new Date(ms).toISOString(), source: 'reconciliation' })),
   },
 )
 const event = fc.oneof(
-  { weight: 8, arbitrary: fc.tuple(moment, metadata).chain(([ms, meta]) => factAt(ms, meta)) },
+  { weight: 8, arbitrary: fc.tuple(timeMs, metadata).chain(([ms, factMetadata]) => factAt(ms, factMetadata)) },
   { weight: 2, arbitrary: request },
   { weight: 1, arbitrary: outcome },
 )
@@ -103,12 +103,12 @@ const namespace = '5a0f6c0e-6a53-5f0c-8f0e-2b7f3d1c9e44'
 
 /** Generates the corpus. A seed always yields the same events and the same IDs, because IDs break ties between equal timestamps. */
 export const generateCorpus = (seed = 20_260_326): CorpusRoom[] => {
-  const random = fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), { seed, numRuns: rooms })
-  const all: EdgeCaseRoom[] = [...random.map((events, n) => ({ what: `random events ${n}`, events })), ...edgeCaseRooms]
-  return all.map((room, n) => {
+  const randomHistories = fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), { seed, numRuns: randomRoomCount })
+  const rooms: EdgeCaseRoom[] = [...randomHistories.map((events, n) => ({ what: `random events ${n}`, events })), ...edgeCaseRooms]
+  return rooms.map((room, n) => {
     const id = room.id ?? `r${n}`
-    const events = room.events.map(({ type, data, metadata }, place) => ({
-      id: v5(`${seed}/${n}/${place}`, namespace),
+    const events = room.events.map(({ type, data, metadata }, eventIndex) => ({
+      id: v5(`${seed}/${n}/${eventIndex}`, namespace),
       type: type!,
       data: { ...data, roomId: id },
       metadata: metadata!,

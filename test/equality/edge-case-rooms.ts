@@ -18,14 +18,14 @@ export interface EdgeCaseRoom {
   /** Repeats every append with the same event IDs and expected revision, like a retry after a lost response. */
   readonly appendedTwice?: boolean
   /**
-   * Deletes the stream on the server after `after` events. `seen` says whether the projection has processed those events by then,
-   * or none of them. The embedded store does not support deletion.
+   * Deletes the stream on the server after `after` events. If `seen` is true, the projection has processed those events by then.
+   * Otherwise, it has processed none of them. The embedded store does not support deletion.
    */
   readonly removed?: { readonly after: number; readonly how: 'deleted' | 'tombstoned'; readonly seen: boolean }
 }
 
-/** A room life that includes many kinds of facts and the request that created it. */
-const life = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
+/** Builds a room life that includes many kinds of facts and the request that created it. */
+const createLife = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
   createHistoryFact(
     0,
     'RoomCreationRequested',
@@ -42,7 +42,7 @@ const life = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
 ]
 
 /** The vendor limits room IDs to 48 bytes. Every character except control characters is accepted. */
-const ids: readonly string[] = [
+const unusualRoomIds: readonly string[] = [
   'a/b/../c',
   'with blanks, and  two',
   ' blank first and last ',
@@ -66,7 +66,7 @@ const ids: readonly string[] = [
   '😀'.repeat(12),
 ]
 
-const callback = (bodySha256: string): JsonObject => ({
+const createCallbackMetadata = (bodySha256: string): JsonObject => ({
   callback: {
     command: 'Live.CallbackAfterUpdateRoomInfo',
     receivedFrom: '10.0.0.1',
@@ -74,8 +74,8 @@ const callback = (bodySha256: string): JsonObject => ({
     body: `{"CallbackCommand":"${bodySha256}"}`,
   },
 })
-const repeated = renamedFact(200, 'same')
-const carried = createHistoryFact(300, 'RoomUpdated', { info: { notice: 'said twice' } }, callback('ab'))
+const repeatedFact = renamedFact(200, 'same')
+const callbackFact = createHistoryFact(300, 'RoomUpdated', { info: { notice: 'said twice' } }, createCallbackMetadata('ab'))
 
 export const edgeCaseRooms: readonly EdgeCaseRoom[] = [
   {
@@ -126,36 +126,39 @@ export const edgeCaseRooms: readonly EdgeCaseRoom[] = [
       observedFact(1_950, 'ben'),
     ],
   },
-  ...ids.map((id) => ({ what: `the room ID ${JSON.stringify(id)}`, id, events: life() })),
+  ...unusualRoomIds.map((id) => ({ what: `the room ID ${JSON.stringify(id)}`, id, events: createLife() })),
   {
     what: 'a fact repeated with a different ID',
-    events: [createdFact(0), repeated, repeated, renamedFact(250, 'other'), repeated, destroyedFact(300), destroyedFact(300)],
+    events: [createdFact(0), repeatedFact, repeatedFact, renamedFact(250, 'other'), repeatedFact, destroyedFact(300), destroyedFact(300)],
   },
-  { what: 'a whole life repeated with different IDs', events: [...life(), ...life()] },
-  { what: 'a callback repeated with a different ID', events: [createdFact(0), carried, carried, renamedFact(400, 'next'), carried] },
+  { what: 'a whole life repeated with different IDs', events: [...createLife(), ...createLife()] },
+  {
+    what: 'a callback repeated with a different ID',
+    events: [createdFact(0), callbackFact, callbackFact, renamedFact(400, 'next'), callbackFact],
+  },
   {
     what: 'a callback redelivered with the same ID',
-    events: [createdFact(0), carried, renamedFact(400, 'next')],
+    events: [createdFact(0), callbackFact, renamedFact(400, 'next')],
     appendedTwice: true,
   },
   {
     what: 'correlation and causation',
-    events: life({ $correlationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0001', $causationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0002' }),
+    events: createLife({ $correlationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0001', $causationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0002' }),
   },
-  { what: 'a correlation ID that is not a UUID', events: life({ $correlationId: 'operation "1"\\ 管理员', $causationId: '' }) },
-  { what: 'a causation ID without a correlation ID', events: life({ $causationId: 'o1' }) },
-  { what: 'a stream deleted after it was processed', events: life(), removed: { after: 8, how: 'deleted', seen: true } },
+  { what: 'a correlation ID that is not a UUID', events: createLife({ $correlationId: 'operation "1"\\ 管理员', $causationId: '' }) },
+  { what: 'a causation ID without a correlation ID', events: createLife({ $causationId: 'o1' }) },
+  { what: 'a stream deleted after it was processed', events: createLife(), removed: { after: 8, how: 'deleted', seen: true } },
   {
     what: 'a stream deleted after it was processed, then appended to',
-    events: [...life(), ...life()],
+    events: [...createLife(), ...createLife()],
     removed: { after: 8, how: 'deleted', seen: true },
   },
-  { what: 'a stream tombstoned after it was processed', events: life(), removed: { after: 8, how: 'tombstoned', seen: true } },
-  { what: 'a stream deleted before it was processed', events: life(), removed: { after: 8, how: 'deleted', seen: false } },
+  { what: 'a stream tombstoned after it was processed', events: createLife(), removed: { after: 8, how: 'tombstoned', seen: true } },
+  { what: 'a stream deleted before it was processed', events: createLife(), removed: { after: 8, how: 'deleted', seen: false } },
   {
     what: 'a stream deleted before it was processed, then appended to',
-    events: [...life(), ...life()],
+    events: [...createLife(), ...createLife()],
     removed: { after: 8, how: 'deleted', seen: false },
   },
-  { what: 'a stream tombstoned before it was processed', events: life(), removed: { after: 8, how: 'tombstoned', seen: false } },
+  { what: 'a stream tombstoned before it was processed', events: createLife(), removed: { after: 8, how: 'tombstoned', seen: false } },
 ]

@@ -10,38 +10,40 @@ import { runOnEmbeddedEngine } from './run-on-embedded-engine.js'
 import { runOnKurrentEngine } from './kurrent-engine.js'
 
 const rooms = generateCorpus()
-const events = rooms.reduce((sum, room) => sum + room.events.length, 0)
+const eventCount = rooms.reduce((sum, room) => sum + room.events.length, 0)
 const cases = projectionDefinitions.map((definition) => [definition.name, definition] as const)
-const countOf = ({ emitted }: ProjectionOutput): number => Object.values(emitted).reduce((sum, entries) => sum + entries.length, 0)
+const countEntries = ({ emitted }: ProjectionOutput): number => Object.values(emitted).reduce((sum, entries) => sum + entries.length, 0)
 
 /** Groups the output by room, so that a failure shows only the room that differs. */
-const byRoom = ({ outputOf }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
+const groupByRoom = ({ outputOf }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
   rooms.map(({ what, id }) => ({ what, entries: emitted[outputOf(id)] }))
 
 it('the generated test data set is deterministic and has at least 200 rooms and 5,000 events', () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
-  expect(events).toBeGreaterThanOrEqual(5_000)
+  expect(eventCount).toBeGreaterThanOrEqual(5_000)
   expect(generateCorpus()).toEqual(rooms)
-  expect(new Set(rooms.flatMap((room) => room.events.map(({ id }) => id))).size).toBe(events)
+  expect(new Set(rooms.flatMap((room) => room.events.map(({ id }) => id))).size).toBe(eventCount)
 })
 
 describe.each(esdbTestServers)('$name compared with the embedded engine', (engine) => {
-  const bench = useProjectionWorkbench(engine.use())
+  const workbench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('equality of the projections'))
 
   it.each(cases)('emits the same events and ends in the same state for %s', { timeout: 300_000 }, async (name, definition) => {
-    const asked = createRoomScenario(definition, rooms)
-    const expected = await runOnEmbeddedEngine(asked.question)
-    const began = performance.now()
-    const answer = await runOnServer(bench, asked.question)
-    const seconds = ((performance.now() - began) / 1_000).toFixed(1)
-    console.log(`${name}: ${events} events of ${rooms.length} rooms, ${countOf(expected)} entries compared, ${seconds} s on ${engine.name}`)
-    expect(countOf(expected)).toBeGreaterThan(4_000)
-    expect([expected.faulted, answer.faulted]).toEqual([false, false])
-    expect(answer.states).toEqual(expected.states)
-    const wanted = byRoom(asked, expected)
-    for (const [n, got] of byRoom(asked, answer).entries()) {
-      expect(got).toEqual(wanted[n])
+    const roomScenario = createRoomScenario(definition, rooms)
+    const expected = await runOnEmbeddedEngine(roomScenario.question)
+    const startedAt = performance.now()
+    const actual = await runOnServer(workbench, roomScenario.question)
+    const seconds = ((performance.now() - startedAt) / 1_000).toFixed(1)
+    console.log(
+      `${name}: ${eventCount} events of ${rooms.length} rooms, ${countEntries(expected)} entries compared, ${seconds} s on ${engine.name}`,
+    )
+    expect(countEntries(expected)).toBeGreaterThan(4_000)
+    expect([expected.faulted, actual.faulted]).toEqual([false, false])
+    expect(actual.states).toEqual(expected.states)
+    const expectedRooms = groupByRoom(roomScenario, expected)
+    for (const [n, actualRoom] of groupByRoom(roomScenario, actual).entries()) {
+      expect(actualRoom).toEqual(expectedRooms[n])
     }
   })
 })
@@ -50,23 +52,23 @@ it.each(cases)(
   "%s produces the same results on Kurrent's official projection engine, if it is installed",
   { timeout: 120_000 },
   async (name, definition) => {
-    const whole = rooms.filter(({ removed }) => !removed)
-    const asked = createRoomScenario(definition, whole)
-    const { source } = asked.question.definition
-    const streams = whole.map((room) => ({ name: asked.streamOf(room.id), events: room.events }))
-    const vendors = await runOnKurrentEngine({ source, streams })
-    if ('why' in vendors) {
-      return void console.log(`Kurrent's published engine is unavailable: ${vendors.why}`)
+    const intactRooms = rooms.filter(({ removed }) => !removed)
+    const roomScenario = createRoomScenario(definition, intactRooms)
+    const { source } = roomScenario.question.definition
+    const streams = intactRooms.map((room) => ({ name: roomScenario.streamOf(room.id), events: room.events }))
+    const kurrentOutput = await runOnKurrentEngine({ source, streams })
+    if ('why' in kurrentOutput) {
+      return void console.log(`Kurrent's published engine is unavailable: ${kurrentOutput.why}`)
     }
     console.log(`Compared with Kurrent's published engine: ${name}`)
-    expect(vendors.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
-    const expected = await runOnEmbeddedEngine(asked.question)
-    for (const { what, id } of whole) {
-      const bare = expected.emitted[asked.outputOf(id)]!.map(({ type, data }) => ({ type, data }))
-      const entries = vendors.emitted[asked.outputOf(id)] ?? []
-      const state = vendors.states[asked.streamOf(id)] ?? {}
+    expect(kurrentOutput.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
+    const expected = await runOnEmbeddedEngine(roomScenario.question)
+    for (const { what, id } of intactRooms) {
+      const expectedEntries = expected.emitted[roomScenario.outputOf(id)]!.map(({ type, data }) => ({ type, data }))
+      const entries = kurrentOutput.emitted[roomScenario.outputOf(id)] ?? []
+      const state = kurrentOutput.states[roomScenario.streamOf(id)] ?? {}
       // The published engine stores nothing, so its events have no metadata.
-      expect({ what, entries, state }).toEqual({ what, entries: bare, state: {} })
+      expect({ what, entries, state }).toEqual({ what, entries: expectedEntries, state: {} })
     }
   },
 )

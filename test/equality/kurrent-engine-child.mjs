@@ -5,25 +5,25 @@
 // disagree, and uses a different exit code.
 import { text } from 'node:stream/consumers'
 
-const unavailableExitCode = (why) => {
-  process.stderr.write(`${String(why?.message ?? why).split('\n')[0]}\n`)
+const exitAsUnavailable = (error) => {
+  process.stderr.write(`${String(error?.message ?? error).split('\n')[0]}\n`)
   process.exit(3)
 }
 
-const load = async () => {
+const loadEngine = async () => {
   const { createProjection } = await import(process.argv[2])
   // The first projection loads the engine's native code, so start with a trivial one that cannot fail for another reason.
   createProjection('fromAll().when({ Nothing: () => {} })', { engineVersion: 1 }).test().dispose()
   return createProjection
 }
 
-const createProjection = await load().catch(unavailableExitCode)
+const createProjection = await loadEngine().catch(exitAsUnavailable)
 const { source, streams } = JSON.parse(await text(process.stdin))
 const run = createProjection(source, { engineVersion: 1 }).test()
 const emitted = {}
 const unhandled = new Set()
-const longest = Math.max(...streams.map(({ events }) => events.length))
-for (let sequenceNumber = 0; sequenceNumber < longest; sequenceNumber += 1) {
+const maxStreamLength = Math.max(...streams.map(({ events }) => events.length))
+for (let sequenceNumber = 0; sequenceNumber < maxStreamLength; sequenceNumber += 1) {
   for (const { name, events } of streams) {
     const event = events[sequenceNumber]
     if (!event) {

@@ -3,9 +3,9 @@ import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import type { EventToAppend } from '#store'
 
-const program = fileURLToPath(new URL('./kurrent-engine-child.mjs', import.meta.url))
-const vendorsPackage = '@kurrent/projections-testing'
-/** The child process uses this to signal that the engine is unavailable. */
+const childScript = fileURLToPath(new URL('./kurrent-engine-child.mjs', import.meta.url))
+const kurrentPackage = '@kurrent/projections-testing'
+/** The child process exits with this code to signal that the engine is unavailable. */
 const unavailableExitCode = 3
 
 export interface KurrentEngineOutput {
@@ -20,25 +20,25 @@ export interface KurrentEngineOutput {
  * needs glibc 2.38 or later, so it is not a dependency. To install it, run
  * `npm i --no-save @kurrent/projections-testing @kurrent/kurrentdb-client`. It runs in a child process to contain native crashes.
  *
- * @param from the package to load, or a fake of it
+ * @param packageName the package to load, or a fake of it
  * @returns an object with `why` if the engine cannot be loaded
  * @throws Error if the engine loads but then fails or rejects the source, which means that it disagrees with ours
  */
 export const runOnKurrentEngine = async (
-  question: { readonly source: string; readonly streams: readonly { readonly name: string; readonly events: readonly EventToAppend[] }[] },
-  from = vendorsPackage,
+  input: { readonly source: string; readonly streams: readonly { readonly name: string; readonly events: readonly EventToAppend[] }[] },
+  packageName = kurrentPackage,
 ): Promise<{ readonly why: string } | KurrentEngineOutput> => {
-  const child = spawn(process.execPath, [program, from], { stdio: ['pipe', 'pipe', 'pipe'] })
-  child.stdin.on('error', () => undefined).end(JSON.stringify(question))
-  const ended = new Promise<string | number | null>((resolve, reject) => {
+  const child = spawn(process.execPath, [childScript, packageName], { stdio: ['pipe', 'pipe', 'pipe'] })
+  child.stdin.on('error', () => undefined).end(JSON.stringify(input))
+  const exitStatus = new Promise<string | number | null>((resolve, reject) => {
     child.on('error', reject).on('close', (code, signal) => resolve(signal ?? code))
   })
-  const [answer, trouble, code] = await Promise.all([text(child.stdout), text(child.stderr), ended])
+  const [stdout, stderr, code] = await Promise.all([text(child.stdout), text(child.stderr), exitStatus])
   if (code === unavailableExitCode) {
-    return { why: trouble.trim() || `it said nothing, and ended with ${code}` }
+    return { why: stderr.trim() || `it said nothing, and ended with ${code}` }
   }
   if (code !== 0) {
-    throw new Error(`the vendor's published engine ended with ${code}: ${trouble.trim() || 'it said nothing'}`)
+    throw new Error(`the vendor's published engine ended with ${code}: ${stderr.trim() || 'it said nothing'}`)
   }
-  return JSON.parse(answer) as KurrentEngineOutput
+  return JSON.parse(stdout) as KurrentEngineOutput
 }

@@ -8,22 +8,22 @@ import { runOnServer } from './run-on-server.js'
 import { runOnFullEngine } from './run-on-full-engine.js'
 import { type LanguageCase, languageCases } from './language-cases.js'
 
-const aboutText = ({ source, events, partitions }: LanguageCase): ProjectionScenario => {
+const createScenario = ({ source, events, partitions }: LanguageCase): ProjectionScenario => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const name = `text-${tag}`
   const steps: ScenarioStep[] = []
-  let rest = events
-  while (rest.length > 0) {
-    const end = rest.indexOf('-')
-    const some = rest.slice(0, end < 0 ? rest.length : end)
-    rest = rest.slice(some.length + 1)
-    if (some.length > 0) {
-      steps.push((store) => append(store, some))
+  let remainingEvents = events
+  while (remainingEvents.length > 0) {
+    const end = remainingEvents.indexOf('-')
+    const batch = remainingEvents.slice(0, end < 0 ? remainingEvents.length : end)
+    remainingEvents = remainingEvents.slice(batch.length + 1)
+    if (batch.length > 0) {
+      steps.push((store) => append(store, batch))
     }
   }
-  const append = async (store: Parameters<ScenarioStep>[0], some: LanguageCase['events']): Promise<void> => {
-    for (const each of some) {
-      const [room, type, data = {}, metadata = {}] = each as Exclude<typeof each, '-'>
+  const append = async (store: Parameters<ScenarioStep>[0], batch: LanguageCase['events']): Promise<void> => {
+    for (const entry of batch) {
+      const [room, type, data = {}, metadata = {}] = entry as Exclude<typeof entry, '-'>
       const event = { id: randomUUID(), type, data: data as JsonObject, metadata: metadata as JsonObject }
       await store.append(`${tag}-${room}`, [event], 'any')
     }
@@ -37,11 +37,11 @@ const aboutText = ({ source, events, partitions }: LanguageCase): ProjectionScen
 }
 
 /** Each engine gets its own copy of the events, so the event IDs differ. */
-const withoutIds = (answer: unknown): unknown =>
-  JSON.parse(JSON.stringify(answer, (key, value: unknown) => (key === '$causedBy' ? 'id' : Object.is(value, -0) ? 'minus zero' : value)))
+const withoutIds = (output: unknown): unknown =>
+  JSON.parse(JSON.stringify(output, (key, value: unknown) => (key === '$causedBy' ? 'id' : Object.is(value, -0) ? 'minus zero' : value)))
 
 describe.each(esdbTestServers)('$name and the engine that implements the full projection language', (engine) => {
-  const bench = useProjectionWorkbench(engine.use())
+  const workbench = useProjectionWorkbench(engine.use())
   afterAll(() =>
     console.log(
       engine.name.includes('double')
@@ -50,12 +50,12 @@ describe.each(esdbTestServers)('$name and the engine that implements the full pr
     ),
   )
 
-  it.each(languageCases)('behave the same for $what', async (text) => {
-    const question = aboutText(text)
-    const expected = await runOnFullEngine(question)
-    const answer = await runOnServer(bench, question)
-    expect([expected.faulted, answer.faulted]).toEqual([text.faults ?? false, text.faults ?? false])
+  it.each(languageCases)('behave the same for $what', async (languageCase) => {
+    const scenario = createScenario(languageCase)
+    const expected = await runOnFullEngine(scenario)
+    const actual = await runOnServer(workbench, scenario)
+    expect([expected.faulted, actual.faulted]).toEqual([languageCase.faults ?? false, languageCase.faults ?? false])
     // Engines may differ in how much output they keep from before the fault.
-    expect(text.faults ? {} : withoutIds(answer)).toEqual(text.faults ? {} : withoutIds(expected))
+    expect(languageCase.faults ? {} : withoutIds(actual)).toEqual(languageCase.faults ? {} : withoutIds(expected))
   })
 })

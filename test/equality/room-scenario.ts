@@ -5,58 +5,58 @@ import type { ProjectionScenario, RemoveStream } from './scenario.js'
 import type { CorpusRoom } from './corpus.js'
 
 /** Builds a scenario that runs one of the ledger's projections over the given rooms. */
-export const createRoomScenario = (ledgers: ProjectionDefinition, rooms: readonly CorpusRoom[]) => {
-  const { definition, streamOf, outputOf } = isolateProjection(ledgers)
-  const seenLater = (room: CorpusRoom): boolean => room.removed?.seen === false
-  const untilRemoved = ({ events, removed }: CorpusRoom): readonly EventToAppend[] => events.slice(0, removed?.after)
+export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms: readonly CorpusRoom[]) => {
+  const { definition, streamOf, outputOf } = isolateProjection(ledgerDefinition)
+  const isRemovedBeforeProcessing = (room: CorpusRoom): boolean => room.removed?.seen === false
+  const getEventsBeforeRemoval = ({ events, removed }: CorpusRoom): readonly EventToAppend[] => events.slice(0, removed?.after)
 
-  const write = (store: EventStore, some: readonly CorpusRoom[]): Promise<unknown> =>
+  const writeRooms = (store: EventStore, selectedRooms: readonly CorpusRoom[]): Promise<unknown> =>
     Promise.all(
-      some.map(async (room) => {
-        const times = room.appendedTwice ? 2 : 1
-        for (const [n, event] of untilRemoved(room).entries()) {
-          for (let time = 0; time < times; time += 1) {
-            const written = await store.append(streamOf(room.id), [event], n === 0 ? 'noStream' : n - 1)
-            if (!written.ok || written.revision !== n) {
+      selectedRooms.map(async (room) => {
+        const attempts = room.appendedTwice ? 2 : 1
+        for (const [n, event] of getEventsBeforeRemoval(room).entries()) {
+          for (let attempt = 0; attempt < attempts; attempt += 1) {
+            const result = await store.append(streamOf(room.id), [event], n === 0 ? 'noStream' : n - 1)
+            if (!result.ok || result.revision !== n) {
               throw new Error(`${room.what}: event ${n} did not go to its place`)
             }
           }
         }
       }),
     )
-  const remove = async (some: readonly CorpusRoom[], removed: RemoveStream): Promise<void> => {
-    for (const room of some) {
+  const removeRooms = async (selectedRooms: readonly CorpusRoom[], removeStream: RemoveStream): Promise<void> => {
+    for (const room of selectedRooms) {
       if (room.removed) {
-        await removed(streamOf(room.id), room.removed.how)
+        await removeStream(streamOf(room.id), room.removed.how)
       }
     }
   }
-  const writeOn = async (store: EventStore): Promise<void> => {
+  const writeRemainingEvents = async (store: EventStore): Promise<void> => {
     for (const room of rooms) {
-      for (const event of room.events.slice(untilRemoved(room).length)) {
+      for (const event of room.events.slice(getEventsBeforeRemoval(room).length)) {
         await store.append(streamOf(room.id), [event], 'any')
       }
     }
   }
 
-  const early = rooms.filter(seenLater)
-  const others = rooms.filter((room) => !seenLater(room))
-  const question: ProjectionScenario = {
+  const earlyRooms = rooms.filter(isRemovedBeforeProcessing)
+  const otherRooms = rooms.filter((room) => !isRemovedBeforeProcessing(room))
+  const scenario: ProjectionScenario = {
     definition,
-    before: async (store, removed) => {
-      await write(store, early)
-      await remove(early, removed)
+    before: async (store, removeStream) => {
+      await writeRooms(store, earlyRooms)
+      await removeRooms(earlyRooms, removeStream)
     },
     steps: [
-      async (store) => void (await write(store, others)),
-      async (store, removed) => {
-        await remove(others, removed)
-        await writeOn(store)
+      async (store) => void (await writeRooms(store, otherRooms)),
+      async (store, removeStream) => {
+        await removeRooms(otherRooms, removeStream)
+        await writeRemainingEvents(store)
       },
     ],
-    unseen: new Set(early.flatMap((room) => untilRemoved(room).map(({ id }) => id))),
+    unseen: new Set(earlyRooms.flatMap((room) => getEventsBeforeRemoval(room).map(({ id }) => id))),
     outputs: rooms.map(({ id }) => outputOf(id)),
     partitions: [''],
   }
-  return { question, streamOf, outputOf }
+  return { question: scenario, streamOf, outputOf }
 }

@@ -16,7 +16,7 @@ export const runOnEmbeddedEngine = async ({
     await step(store, async () => undefined)
   }
   const emitted: Record<string, EmittedEntry[]> = Object.fromEntries(outputs.map((stream) => [stream, []]))
-  const answer = (faulted: boolean): ProjectionOutput => ({
+  const createOutput = (faulted: boolean): ProjectionOutput => ({
     faulted,
     emitted,
     states: Object.fromEntries(partitions.map((partition) => [partition, {}])),
@@ -33,10 +33,10 @@ export const runOnEmbeddedEngine = async ({
         emitted[stream]?.push({ type, data: JSON.parse(data) as EmittedEntry['data'], metadata })
       }
     }
-    return answer(false)
+    return createOutput(false)
   } catch (error) {
     if (error instanceof ProjectionFault) {
-      return answer(true)
+      return createOutput(true)
     }
     throw error
   } finally {

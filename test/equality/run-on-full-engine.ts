@@ -11,24 +11,24 @@ export const runOnFullEngine = async ({ definition, steps, outputs, partitions }
   const store = createMemoryStore()
   const states = new Map<string, PartitionState>()
   const streams = new Map<string, EmittedEntry[]>()
-  const entriesOf = (stream: string): EmittedEntry[] => streams.get(stream) ?? streams.set(stream, []).get(stream)!
+  const getEntries = (stream: string): EmittedEntry[] => streams.get(stream) ?? streams.set(stream, []).get(stream)!
 
-  const keep = (_: unknown, { emitted, partitions }: BatchOutcome): void => {
+  const persist = (_: unknown, { emitted, partitions }: BatchOutcome): void => {
     for (const [partition, state] of partitions) {
       states.set(partition, state)
     }
     for (const { cause, emissions } of emitted) {
       for (const { stream, type, data, metadata, linkToLast, causeless } of emissions) {
-        entriesOf(stream).push({
+        getEntries(stream).push({
           type,
-          data: linkToLast === undefined ? (JSON.parse(data) as Json) : `${entriesOf(linkToLast).length - 1}@${linkToLast}`,
+          data: linkToLast === undefined ? (JSON.parse(data) as Json) : `${getEntries(linkToLast).length - 1}@${linkToLast}`,
           metadata: causeless ? {} : { ...inheritedFrom(cause.metadata), ...metadata, $causedBy: cause.id },
         })
       }
     }
   }
   const load = (partition: string): PartitionState | undefined => states.get(partition)
-  const processor = createProcessor(() => createInterpreter({ definition, load, log: () => undefined }), keep)
+  const processor = createProcessor(() => createInterpreter({ definition, load, log: () => undefined }), persist)
 
   let after = -1n
   let faulted = false
@@ -46,10 +46,10 @@ export const runOnFullEngine = async ({ definition, steps, outputs, partitions }
       break
     }
   }
-  const stateOf = (partition: string): unknown => JSON.parse(states.get(partition)?.state ?? '{}')
+  const getState = (partition: string): unknown => JSON.parse(states.get(partition)?.state ?? '{}')
   return {
     faulted,
-    emitted: Object.fromEntries(outputs.map((stream) => [stream, entriesOf(stream)])),
-    states: Object.fromEntries(partitions.map((partition) => [partition, stateOf(partition)])),
+    emitted: Object.fromEntries(outputs.map((stream) => [stream, getEntries(stream)])),
+    states: Object.fromEntries(partitions.map((partition) => [partition, getState(partition)])),
   }
 }

@@ -7,33 +7,33 @@ import type { ProjectionOutput, EmittedEntry, ProjectionScenario, RemoveStream }
 
 /** Runs the projection on a server, which is either the test double or a real EventStoreDB. */
 export const runOnServer = async (
-  bench: ReturnType<typeof useProjectionWorkbench>,
-  question: ProjectionScenario,
+  workbench: ReturnType<typeof useProjectionWorkbench>,
+  scenario: ProjectionScenario,
 ): Promise<ProjectionOutput> => {
-  const { definition, before, steps, outputs, partitions } = question
-  const { store, projections } = await bench.openInstance(definition)
-  const client = bench.openRawClient()
-  const remove: RemoveStream = async (stream, how) => {
-    await (how === 'deleted' ? client.deleteStream(stream) : client.tombstoneStream(stream))
+  const { definition, before, steps, outputs, partitions } = scenario
+  const { store, projections } = await workbench.openInstance(definition)
+  const client = workbench.openRawClient()
+  const remove: RemoveStream = async (stream, mode) => {
+    await (mode === 'deleted' ? client.deleteStream(stream) : client.tombstoneStream(stream))
   }
   await before?.(store, remove)
   await projections.start()
   let faulted = false
-  const standsStill = async (): Promise<boolean> => {
+  const isCaughtUpOrFaulted = async (): Promise<boolean> => {
     const [status] = await projections.status()
     faulted = status?.status === 'Faulted'
     return faulted || status?.caughtUp === true
   }
   for (const step of steps) {
     await step(store, remove)
-    await expect.poll(standsStill, { timeout: 200_000, interval: 25 }).toBe(true)
+    await expect.poll(isCaughtUpOrFaulted, { timeout: 200_000, interval: 25 }).toBe(true)
     if (faulted) {
       break
     }
   }
   const emitted: Record<string, EmittedEntry[]> = {}
   for (const stream of outputs) {
-    emitted[stream] = await entriesIn(client, stream)
+    emitted[stream] = await readEntries(client, stream)
   }
   const states: Record<string, unknown> = {}
   // The server may be unable to return the state of a faulted projection.
@@ -44,7 +44,7 @@ export const runOnServer = async (
 }
 
 /** Reads with the raw client, because the adapter hides a projection's own streams and the contents of link events. */
-const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<EmittedEntry[]> => {
+const readEntries = async (client: EventStoreDBClient, stream: string): Promise<EmittedEntry[]> => {
   const entries: EmittedEntry[] = []
   try {
     for await (const { event } of client.readStream(stream) as AsyncIterable<ResolvedEvent>) {
@@ -60,6 +60,6 @@ const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<Em
 
 /** Removes the metadata that the server adds for its own use. The body of a link event is plain text. */
 const toEntry = ({ type, data, metadata }: NonNullable<ResolvedEvent['event']>): EmittedEntry => {
-  const { $v: _mark, $s: _sources, ...rest } = (metadata ?? {}) as JsonObject
+  const { $v: _version, $s: _sources, ...rest } = (metadata ?? {}) as JsonObject
   return { type, data: data instanceof Uint8Array ? Buffer.from(data).toString('utf8') : (data as Json), metadata: rest }
 }

@@ -2,7 +2,7 @@ import type { EventStore } from '#store'
 import type { EmittedEvent, ProjectionDefinition } from '#store/projections'
 
 /** Soft-deletes a stream, which allows later appends, or tombstones it. Does nothing on stores that support neither. */
-export type RemoveStream = (stream: string, how: 'deleted' | 'tombstoned') => Promise<void>
+export type RemoveStream = (stream: string, mode: 'deleted' | 'tombstoned') => Promise<void>
 export type ScenarioStep = (store: EventStore, remove: RemoveStream) => Promise<void>
 
 /** The input for a projection engine, and the outputs to read afterward. */

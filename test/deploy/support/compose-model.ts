@@ -72,8 +72,13 @@ export interface RawCompose {
 }
 
 export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: RawCompose): ComposeModel => {
-  const files = (kind: Record<string, { file: string }>, used: RawService['configs'] = []): Mount[] =>
-    used.map(({ source, target }) => ({ type: 'file', source: resolve(root, kind[source]?.file ?? source), target, readOnly: true }))
+  const toFileMounts = (definitions: Record<string, { file: string }>, references: RawService['configs'] = []): Mount[] =>
+    references.map(({ source, target }) => ({
+      type: 'file',
+      source: resolve(root, definitions[source]?.file ?? source),
+      target,
+      readOnly: true,
+    }))
   const toService = (raw: RawService): ComposeService => ({
     image: raw.image ?? '',
     built: raw.build !== undefined,
@@ -90,7 +95,7 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
     entrypoint: raw.entrypoint ?? undefined,
     healthcheck: raw.healthcheck?.test,
     dependsOn: Object.fromEntries(Object.entries(raw.depends_on ?? {}).map(([name, { condition }]) => [name, condition])),
-    mounts: [...(raw.volumes ?? []).map(toMount), ...files(configs, raw.configs), ...files(secrets, raw.secrets)],
+    mounts: [...(raw.volumes ?? []).map(toMount), ...toFileMounts(configs, raw.configs), ...toFileMounts(secrets, raw.secrets)],
     ports: (raw.ports ?? []).map((port) => (typeof port === 'string' ? port : `${port.host_ip}:${port.published}:${port.target}`)),
   })
   return {

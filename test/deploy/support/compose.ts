@@ -8,11 +8,16 @@ import { root, toModel, type ComposeModel, type RawCompose } from './compose-mod
 const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], DOCKER_CONFIG: process.env['DOCKER_CONFIG'] }
 const commands: readonly (readonly [string, ...string[]])[] = [['docker', 'compose'], ['docker-compose']]
 
-const run = ([program, ...first]: readonly [string, ...string[]], args: readonly string[], given = {}): string =>
-  execFileSync(program, [...first, ...args], { cwd: root, env: { ...env, ...given }, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+const run = ([program, ...subcommand]: readonly [string, ...string[]], args: readonly string[], variables = {}): string =>
+  execFileSync(program, [...subcommand, ...args], {
+    cwd: root,
+    env: { ...env, ...variables },
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
 
 /** Finds Docker Compose 2 or later under either command name. Version 1 cannot be used here. */
-const found = commands.find((command) => {
+const installedCommand = commands.find((command) => {
   try {
     return /^v?([2-9]|\d\d)/.test(run(command, ['version', '--short']))
   } catch {
@@ -21,56 +26,65 @@ const found = commands.find((command) => {
 })
 
 /** `docker compose`, `docker-compose`, or undefined if Compose is not installed. */
-export const composeCommand = found?.join(' ')
+export const composeCommand = installedCommand?.join(' ')
 
 /** The variables that a Compose file would read from `.env`. */
-type Given = Readonly<Record<string, string>>
+type ComposeVariables = Readonly<Record<string, string>>
 
 /** Resolves the file with Docker Compose. @throws Error with Compose's message if the file is invalid. */
-export const resolveWithCompose = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
-  if (!found) {
+export const resolveWithCompose = (
+  profiles: readonly string[],
+  file = 'docker-compose.yml',
+  variables: ComposeVariables = {},
+): ComposeModel => {
+  if (!installedCommand) {
     throw new Error('docker compose is not here')
   }
   // Passing the file name keeps Compose from loading a developer's override file.
   const args = ['-f', file, '--env-file', '/dev/null', ...profiles.flatMap((profile) => ['--profile', profile]), 'config']
-  run(found, [...args, '--quiet'], given)
-  return toModel(JSON.parse(run(found, [...args, '--format', 'json'], given)) as RawCompose)
+  run(installedCommand, [...args, '--quiet'], variables)
+  return toModel(JSON.parse(run(installedCommand, [...args, '--format', 'json'], variables)) as RawCompose)
 }
 
 /** Resolves the file without Docker. Supports YAML anchors, variables with defaults, included files, and profiles. */
-export const resolveWithoutDocker = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
-  const raw = read(file, given)
-  const isChosen = ({ profiles: own = [] }: { profiles?: string[] }): boolean =>
-    own.length === 0 || own.some((one) => profiles.includes(one))
-  const services = Object.fromEntries(Object.entries(raw.services).filter(([, service]) => isChosen(service)))
+export const resolveWithoutDocker = (
+  profiles: readonly string[],
+  file = 'docker-compose.yml',
+  variables: ComposeVariables = {},
+): ComposeModel => {
+  const raw = readComposeFile(file, variables)
+  const isEnabled = ({ profiles: serviceProfiles = [] }: { profiles?: string[] }): boolean =>
+    serviceProfiles.length === 0 || serviceProfiles.some((profile) => profiles.includes(profile))
+  const services = Object.fromEntries(Object.entries(raw.services).filter(([, service]) => isEnabled(service)))
   return toModel({ ...raw, services })
 }
 
-const read = (file: string, given: Given): RawCompose => {
+const readComposeFile = (file: string, variables: ComposeVariables): RawCompose => {
   const text = readFileSync(join(root, file), 'utf8')
-  const filled = text.replace(/\$\{(\w+):[-?]([^}]*)\}/g, (_, name: string, otherwise: string) => given[name] ?? otherwise)
-  const { include = [], ...raw } = parse(filled, { merge: true }) as RawCompose & { include?: string[] }
-  const folder = join(root, dirname(file))
-  const own = { ...raw, configs: mapFiles(raw.configs, (path) => resolvePath(folder, path)) }
+  const substitutedText = text.replace(/\$\{(\w+):[-?]([^}]*)\}/g, (_, name: string, fallback: string) => variables[name] ?? fallback)
+  const { include = [], ...raw } = parse(substitutedText, { merge: true }) as RawCompose & { include?: string[] }
+  const directory = join(root, dirname(file))
+  const mainFile = { ...raw, configs: mapFiles(raw.configs, (path) => resolvePath(directory, path)) }
   return include
-    .map((other) => read(join(dirname(file), other), given))
+    .map((includedPath) => readComposeFile(join(dirname(file), includedPath), variables))
     .reduce(
-      (all, other) => ({
-        services: { ...all.services, ...other.services },
-        volumes: { ...all.volumes, ...other.volumes },
-        configs: { ...all.configs, ...other.configs },
-        secrets: { ...all.secrets, ...other.secrets },
+      (merged, includedFile) => ({
+        services: { ...merged.services, ...includedFile.services },
+        volumes: { ...merged.volumes, ...includedFile.volumes },
+        configs: { ...merged.configs, ...includedFile.configs },
+        secrets: { ...merged.secrets, ...includedFile.secrets },
       }),
-      own,
+      mainFile,
     )
 }
 
-const mapFiles = (files: RawCompose['configs'] = {}, locate: (path: string) => string): RawCompose['configs'] =>
-  Object.fromEntries(Object.entries(files).map(([name, { file }]) => [name, { file: locate(file) }]))
+const mapFiles = (files: RawCompose['configs'] = {}, resolveFile: (path: string) => string): RawCompose['configs'] =>
+  Object.fromEntries(Object.entries(files).map(([name, { file }]) => [name, { file: resolveFile(file) }]))
 
-/** Uses Docker Compose if it is installed, and the parser otherwise. Prints which one it used, because the parser proves less. */
+/** Uses Docker Compose if it is installed, and the parser otherwise. */
 export const resolve = composeCommand ? resolveWithCompose : resolveWithoutDocker
 
+/** Prints which resolver is in use, because the parser validates less than Docker Compose does. */
 export const logComposeResolver = (): void =>
   console.log(
     composeCommand

@@ -5,7 +5,7 @@ import { isTombstone, tombstoneRevision } from './record.js'
 import { softDeleteMarker, isMetastream, originalOf, parseMetadata } from './stream-metadata.js'
 
 /** The simulated delay before `$by_category` writes a link, in milliseconds. */
-const lag = 3
+const linkDelayMs = 3
 
 /** Returns a stream's category, such as `room` for `room-1`. System streams and streams without a dash have none. */
 export const categoryOf = (stream: string): string | undefined => {
@@ -16,30 +16,30 @@ export const categoryOf = (stream: string): string | undefined => {
 /**
  * Simulates the `$by_category` projection, which links each event of a stream such as `room-1` into `$ce-room` after a short delay.
  *
- * @param runs returns whether the projection is currently running
+ * @param isRunning returns whether the projection is currently running
  * @returns a function that stops the linking
  */
-export const linkByCategory = (log: InMemoryLog, runs: () => boolean): (() => void) => {
-  let done = 0
+export const linkByCategory = (log: InMemoryLog, isRunning: () => boolean): (() => void) => {
+  let nextIndex = 0
   let timer: NodeJS.Timeout | undefined
-  const link = () => {
+  const linkNewRecords = () => {
     timer = undefined
     // The log may have shrunk because a backup was restored.
-    done = Math.min(done, log.records.length)
+    nextIndex = Math.min(nextIndex, log.records.length)
     // Links are appended to the log too, so this loop also visits them and skips them.
-    for (; runs() && done < log.records.length; done += 1) {
-      linkOne(log, log.records[done]!)
+    for (; isRunning() && nextIndex < log.records.length; nextIndex += 1) {
+      linkRecord(log, log.records[nextIndex]!)
     }
   }
-  const end = log.onCommit(() => (timer ??= setTimeout(link, lag)))
+  const unsubscribe = log.onCommit(() => (timer ??= setTimeout(linkNewRecords, linkDelayMs)))
   return () => {
     clearTimeout(timer)
-    end()
+    unsubscribe()
   }
 }
 
-const linkOne = (log: InMemoryLog, record: LogRecord): void => {
-  const deleted = isTombstone(record) || isSoftDeletion(record)
+const linkRecord = (log: InMemoryLog, record: LogRecord): void => {
+  const isDeletion = isTombstone(record) || isSoftDeletion(record)
   const stream = isSoftDeletion(record) ? originalOf(record.stream) : record.stream
   const category = categoryOf(stream)
   if (category === undefined) {
@@ -52,7 +52,7 @@ const linkOne = (log: InMemoryLog, record: LogRecord): void => {
     $v: '3:-1:1:4',
     $c: position,
     $p: position,
-    ...(deleted && { $deleted: -1 }),
+    ...(isDeletion && { $deleted: -1 }),
     $o: stream,
     $causedBy: record.id,
   }

@@ -28,7 +28,7 @@ const ok: AppendCheckResult = { kind: 'ok' }
  */
 export const checkAppend = (stream: StreamWriteState, expected: ExpectedStreamState, ids: readonly string[]): AppendCheckResult => {
   const { head } = stream
-  const wrong: AppendCheckResult = { kind: 'wrong', actual: head }
+  const wrongRevision: AppendCheckResult = { kind: 'wrong', actual: head }
   if (stream.tombstoned) {
     return { kind: 'deleted' }
   }
@@ -37,30 +37,30 @@ export const checkAppend = (stream: StreamWriteState, expected: ExpectedStreamSt
       return { kind: 'deleted' }
     }
     if (head < 0 && !stream.hasMetadata) {
-      return wrong
+      return wrongRevision
     }
   }
   if (expected === 'any' || expected === 'streamExists') {
-    const known = ids.map((id) => stream.remembered(id))
-    const first = known.indexOf(undefined)
-    if (first === 0 || ids.length === 0) {
+    const cachedRevisions = ids.map((id) => stream.remembered(id))
+    const firstUnknownIndex = cachedRevisions.indexOf(undefined)
+    if (firstUnknownIndex === 0 || ids.length === 0) {
       return ok
     }
-    return first > 0 ? wrong : { kind: 'idempotent', revision: known.at(-1)! }
+    return firstUnknownIndex > 0 ? wrongRevision : { kind: 'idempotent', revision: cachedRevisions.at(-1)! }
   }
-  const behind = expected === 'noStream' ? -1 : expected
-  if (behind > head) {
-    return wrong
+  const expectedRevision = expected === 'noStream' ? -1 : expected
+  if (expectedRevision > head) {
+    return wrongRevision
   }
-  if (behind === head) {
+  if (expectedRevision === head) {
     return ok
   }
-  const differs = ids.findIndex((id, index) => stream.idAt(behind + 1 + index) !== id)
-  if (differs === 0 && expected === 'noStream' && stream.softDeleted) {
+  const firstMismatchIndex = ids.findIndex((id, index) => stream.idAt(expectedRevision + 1 + index) !== id)
+  if (firstMismatchIndex === 0 && expected === 'noStream' && stream.softDeleted) {
     return ok
   }
-  if (differs >= 0 || ids.length === 0) {
-    return wrong
+  if (firstMismatchIndex >= 0 || ids.length === 0) {
+    return wrongRevision
   }
-  return { kind: 'idempotent', revision: behind + ids.length }
+  return { kind: 'idempotent', revision: expectedRevision + ids.length }
 }

@@ -44,55 +44,56 @@ interface Stream {
 }
 
 /** The bytes that each event occupies in addition to its contents. This leaves gaps between positions, as on a real server. */
-const overhead = 100
+const recordOverheadBytes = 100
 
 export const createLog = (): InMemoryLog => {
   const records: LogRecord[] = []
   const streams = new Map<string, Stream>()
   const listeners = new Set<() => void>()
-  let remembered = new Map<string, { stream: string; revision: number }>()
-  let next = 1_000n
+  let idCache = new Map<string, { stream: string; revision: number }>()
+  let nextPosition = 1_000n
 
-  const nameless: Stream = { records: [], tombstoned: false }
-  const streamOf = (name: string): Stream => streams.get(name) ?? nameless
-  const isTombstoned = (name: string): boolean => streamOf(name).tombstoned || (isMetastream(name) && streamOf(originalOf(name)).tombstoned)
-  const metadataRecord = (name: string): LogRecord | undefined => streamOf(metastreamOf(name)).records.at(-1)
-  const metadata = (name: string): StreamMetadata => (isMetastream(name) ? { maxCount: 1 } : parseMetadata(metadataRecord(name)))
+  const emptyStream: Stream = { records: [], tombstoned: false }
+  const getStream = (name: string): Stream => streams.get(name) ?? emptyStream
+  const isTombstoned = (name: string): boolean =>
+    getStream(name).tombstoned || (isMetastream(name) && getStream(originalOf(name)).tombstoned)
+  const getMetadataRecord = (name: string): LogRecord | undefined => getStream(metastreamOf(name)).records.at(-1)
+  const metadata = (name: string): StreamMetadata => (isMetastream(name) ? { maxCount: 1 } : parseMetadata(getMetadataRecord(name)))
   const isSoftDeleted = (name: string): boolean => metadata(name).truncateBefore === softDeleteMarker
 
   const write = (name: string, { id, type, isJson, data, metadata }: ProposedEvent): LogRecord => {
     const stream = streams.get(name) ?? { records: [], tombstoned: false }
     streams.set(name, stream)
     const revision = stream.records.length
-    const record: LogRecord = { position: next, stream: name, revision, id, type, isJson, data, metadata, created: Date.now() }
-    next += BigInt(overhead + 2 * (name.length + type.length) + data.length + metadata.length)
+    const record: LogRecord = { position: nextPosition, stream: name, revision, id, type, isJson, data, metadata, created: Date.now() }
+    nextPosition += BigInt(recordOverheadBytes + 2 * (name.length + type.length) + data.length + metadata.length)
     stream.records.push(record)
     records.push(record)
-    remembered.set(id, { stream: name, revision })
+    idCache.set(id, { stream: name, revision })
     return record
   }
   const writeMetadata = (name: string, data: Uint8Array): LogRecord =>
     write(metastreamOf(name), { id: randomUUID(), type: '$metadata', isJson: true, data, metadata: new Uint8Array() })
 
   const check = (name: string, expected: ExpectedStreamState, ids: readonly string[]): AppendCheckResult => {
-    const written = streamOf(name).records
+    const streamRecords = getStream(name).records
     return checkAppend(
       {
-        head: written.length - 1,
+        head: streamRecords.length - 1,
         tombstoned: isTombstoned(name),
         softDeleted: isSoftDeleted(name),
-        hasMetadata: metadataRecord(name) !== undefined,
-        idAt: (revision) => written[revision]?.id,
+        hasMetadata: getMetadataRecord(name) !== undefined,
+        idAt: (revision) => streamRecords[revision]?.id,
         remembered: (id) => {
-          const known = remembered.get(id)
-          return known?.stream === name ? known.revision : undefined
+          const cached = idCache.get(id)
+          return cached?.stream === name ? cached.revision : undefined
         },
       },
       expected,
       ids,
     )
   }
-  const committed = () => {
+  const notifyListeners = () => {
     for (const listener of listeners) {
       listener()
     }
@@ -100,65 +101,72 @@ export const createLog = (): InMemoryLog => {
 
   return {
     records,
-    stream: (name) => streamOf(name).records,
+    stream: (name) => getStream(name).records,
     metadata,
     isTombstoned,
     append: (name, events, expected) => {
-      const verdict = check(
+      const checkResult = check(
         name,
         expected,
         events.map(({ id }) => id),
       )
-      const at = (revision: number): LogAppendResult => ({
+      const toWrittenResult = (revision: number): LogAppendResult => ({
         kind: 'written',
         revision,
-        position: streamOf(name).records[revision]?.position ?? -1n,
+        position: getStream(name).records[revision]?.position ?? -1n,
       })
-      if (verdict.kind === 'idempotent') {
+      if (checkResult.kind === 'idempotent') {
         // The server no longer knows the position of an event that has been truncated.
-        const hidden = verdict.revision < firstVisibleRevision(metadata(name), streamOf(name).records.length - 1)
-        return hidden ? { ...at(verdict.revision), position: -1n } : at(verdict.revision)
+        const isTruncated = checkResult.revision < firstVisibleRevision(metadata(name), getStream(name).records.length - 1)
+        return isTruncated ? { ...toWrittenResult(checkResult.revision), position: -1n } : toWrittenResult(checkResult.revision)
       }
-      if (verdict.kind !== 'ok') {
-        return verdict
+      if (checkResult.kind !== 'ok') {
+        return checkResult
       }
-      const head = streamOf(name).records.length - 1
-      const undelete = isSoftDeleted(name) ? name : isMetastream(name) && isSoftDeleted(originalOf(name)) ? originalOf(name) : undefined
+      const head = getStream(name).records.length - 1
+      const streamToUndelete = isSoftDeleted(name)
+        ? name
+        : isMetastream(name) && isSoftDeleted(originalOf(name))
+          ? originalOf(name)
+          : undefined
       for (const event of events) {
         write(name, event)
       }
-      if (undelete) {
+      if (streamToUndelete) {
         writeMetadata(
-          undelete,
-          withTruncateBefore(metadataRecord(undelete), undelete === name ? head + 1 : streamOf(undelete).records.length),
+          streamToUndelete,
+          withTruncateBefore(
+            getMetadataRecord(streamToUndelete),
+            streamToUndelete === name ? head + 1 : getStream(streamToUndelete).records.length,
+          ),
         )
       }
-      committed()
-      return at(head + events.length)
+      notifyListeners()
+      return toWrittenResult(head + events.length)
     },
     delete: (name, expected) => {
-      const verdict = check(name, expected, [randomUUID()])
-      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') {
-        return verdict
+      const checkResult = check(name, expected, [randomUUID()])
+      if (checkResult.kind === 'wrong' || checkResult.kind === 'deleted') {
+        return checkResult
       }
-      if (streamOf(name).records.length === 0 && !metadataRecord(name)) {
+      if (getStream(name).records.length === 0 && !getMetadataRecord(name)) {
         return { kind: 'wrong', actual: -1 }
       }
       const { position } = writeMetadata(name, Buffer.from(`{"$tb":${softDeleteMarker}}`))
-      committed()
+      notifyListeners()
       return { kind: 'written', position }
     },
     tombstone: (name, expected) => {
-      const verdict = check(name, expected, [randomUUID()])
-      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') {
-        return verdict
+      const checkResult = check(name, expected, [randomUUID()])
+      if (checkResult.kind === 'wrong' || checkResult.kind === 'deleted') {
+        return checkResult
       }
       const empty = new Uint8Array()
       const record = write(name, { id: randomUUID(), type: '$streamDeleted', isJson: false, data: empty, metadata: empty })
       const stream = streams.get(name)!
       stream.records.pop()
       stream.tombstoned = true
-      committed()
+      notifyListeners()
       return { kind: 'written', position: record.position }
     },
     onCommit: (listener) => {
@@ -166,20 +174,20 @@ export const createLog = (): InMemoryLog => {
       return () => void listeners.delete(listener)
     },
     forgetIds: () => {
-      remembered = new Map()
+      idCache = new Map()
     },
     cutTo: (count) => {
       for (const { stream, type } of records.slice(count)) {
-        const held = streams.get(stream)!
+        const streamState = streams.get(stream)!
         if (type === '$streamDeleted') {
-          held.tombstoned = false
+          streamState.tombstoned = false
         } else {
-          held.records.pop()
+          streamState.records.pop()
         }
       }
-      next = records[count]?.position ?? next
+      nextPosition = records[count]?.position ?? nextPosition
       records.length = Math.min(count, records.length)
-      remembered = new Map()
+      idCache = new Map()
     },
   }
 }

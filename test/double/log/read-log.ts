@@ -35,9 +35,9 @@ export const viewStream = (log: InMemoryLog, name: string): StreamView => {
   if (metadata.maxAge === undefined) {
     return { kind: 'there', first, head, records }
   }
-  const oldest = Date.now() - metadata.maxAge * 1_000
-  const young = records.findIndex(({ created, revision }) => revision >= first && created >= oldest)
-  return { kind: 'there', first: young < 0 ? head + 1 : young, head, records }
+  const cutoffTime = Date.now() - metadata.maxAge * 1_000
+  const firstUnexpiredIndex = records.findIndex(({ created, revision }) => revision >= first && created >= cutoffTime)
+  return { kind: 'there', first: firstUnexpiredIndex < 0 ? head + 1 : firstUnexpiredIndex, head, records }
 }
 
 /** Resolves a `$>` link (`N@stream`). Other records are returned unchanged. */

@@ -40,8 +40,8 @@ export const parseMetadata = (record: LogRecord | undefined): StreamMetadata => 
 
 /** Returns the same metadata with a new `$tb`. The server writes this when a client appends to a soft-deleted stream. */
 export const withTruncateBefore = (record: LogRecord | undefined, truncateBefore: number): Uint8Array => {
-  const kept = record ? (JSON.parse(Buffer.from(record.data).toString('utf8')) as object) : {}
-  return Buffer.from(JSON.stringify({ ...kept, $tb: truncateBefore }))
+  const previousMetadata = record ? (JSON.parse(Buffer.from(record.data).toString('utf8')) as object) : {}
+  return Buffer.from(JSON.stringify({ ...previousMetadata, $tb: truncateBefore }))
 }
 
 /** Returns the first revision that readers can see. */

@@ -9,8 +9,8 @@ export const toDetails = (
   { name, kept, progress, status, reason, running, ranAs }: ManagedProjection,
 ): StatisticsResp.Details => {
   const details = new projections.StatisticsResp.Details()
-  const place = progress.place || (running?.beginning ?? '')
-  const done = !running || progress.next >= log.records.length
+  const position = progress.place || (running?.beginning ?? '')
+  const isCaughtUp = !running || progress.next >= log.records.length
   details.setName(name)
   details.setEffectivename(name)
   details.setMode('Continuous')
@@ -18,10 +18,10 @@ export const toDetails = (
   details.setStatereason(reason)
   details.setVersion(String(ranAs))
   details.setEpoch(String(kept.epoch))
-  details.setPosition(place)
-  details.setLastcheckpoint(place)
+  details.setPosition(position)
+  details.setLastcheckpoint(position)
   // Like the server, report a progress of -1 before the first event.
-  details.setProgress(progress.place === '' ? -1 : done ? 100 : (100 * progress.next) / log.records.length)
+  details.setProgress(progress.place === '' ? -1 : isCaughtUp ? 100 : (100 * progress.next) / log.records.length)
   details.setPartitionscached(progress.partitions.size)
   details.setEventsprocessedafterrestart(String(progress.handled))
   details.setCoreprocessingtime('0')

@@ -13,7 +13,7 @@ export interface Emitter {
 }
 
 /** Encodes an emitted event. The server stores links as plain text instead of JSON. */
-const bodyOf = (log: InMemoryLog, { type, data, linkToLast }: ResultEmission): Pick<ProposedEvent, 'type' | 'data' | 'isJson'> => {
+const encodeBody = (log: InMemoryLog, { type, data, linkToLast }: ResultEmission): Pick<ProposedEvent, 'type' | 'data' | 'isJson'> => {
   if (linkToLast !== undefined) {
     return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
   }
@@ -24,29 +24,30 @@ const bodyOf = (log: InMemoryLog, { type, data, linkToLast }: ResultEmission): P
 /**
  * Writes the events that one epoch of a projection emits. Its first write to a stream truncates the events of earlier epochs.
  *
- * @param mark the projection's ID, epoch, and version, which are written to the `$v` metadata of each event
+ * @param identity the projection's ID, epoch, and version, which are written to the `$v` metadata of each event
  */
 export const createEmitter = (
   log: InMemoryLog,
-  mark: { readonly projectionId: number; readonly epoch: number; readonly version: number },
+  identity: { readonly projectionId: number; readonly epoch: number; readonly version: number },
 ): Emitter => {
-  const ownHeads = new Map<string, number>()
-  const $v = `${mark.projectionId}:${mark.epoch}:${mark.version}:4`
+  const lastWrittenRevisions = new Map<string, number>()
+  const $v = `${identity.projectionId}:${identity.epoch}:${identity.version}:4`
 
-  const take = (stream: string): void => {
+  const claimStream = (stream: string): void => {
     const head = log.stream(stream).length - 1
-    const own = ownHeads.get(stream)
-    if (own === undefined) {
-      const last = viewStream(log, stream).kind === 'missing' ? undefined : log.stream(stream).at(-1)
-      const continued = last !== undefined && markIn(last.metadata)?.startsWith(`${mark.projectionId}:${mark.epoch}:`)
-      if (last && markIn(last.metadata)?.startsWith(`${mark.projectionId}:`) !== true) {
-        throw foreign(stream, mark.projectionId)
+    const lastWrittenRevision = lastWrittenRevisions.get(stream)
+    if (lastWrittenRevision === undefined) {
+      const lastRecord = viewStream(log, stream).kind === 'missing' ? undefined : log.stream(stream).at(-1)
+      const isSameEpoch =
+        lastRecord !== undefined && readVersionTag(lastRecord.metadata)?.startsWith(`${identity.projectionId}:${identity.epoch}:`)
+      if (lastRecord && readVersionTag(lastRecord.metadata)?.startsWith(`${identity.projectionId}:`) !== true) {
+        throw createExternalWriteError(stream, identity.projectionId)
       }
-      if (!continued) {
+      if (!isSameEpoch) {
         writeMetadata(stream, head + 1)
       }
-    } else if (own !== head) {
-      throw foreign(stream, mark.projectionId)
+    } else if (lastWrittenRevision !== head) {
+      throw createExternalWriteError(stream, identity.projectionId)
     }
   }
   const writeMetadata = (stream: string, truncateBefore: number): void => {
@@ -58,21 +59,21 @@ export const createEmitter = (
     write: (cause, emissions) => {
       for (const emission of emissions) {
         const { stream, metadata, causeless } = emission
-        take(stream)
-        const body = bodyOf(log, emission)
-        const told = causeless ? {} : { ...inheritedFrom(cause.event.metadata), ...metadata, $causedBy: cause.event.id }
-        const about = Buffer.from(toJson('emitted metadata', { $v, ...cause.mark, ...told }))
-        log.append(stream, [{ id: randomUUID(), ...body, metadata: about }], 'any')
-        ownHeads.set(stream, log.stream(stream).length - 1)
+        claimStream(stream)
+        const body = encodeBody(log, emission)
+        const causalMetadata = causeless ? {} : { ...inheritedFrom(cause.event.metadata), ...metadata, $causedBy: cause.event.id }
+        const encodedMetadata = Buffer.from(toJson('emitted metadata', { $v, ...cause.mark, ...causalMetadata }))
+        log.append(stream, [{ id: randomUUID(), ...body, metadata: encodedMetadata }], 'any')
+        lastWrittenRevisions.set(stream, log.stream(stream).length - 1)
       }
     },
   }
 }
 
-const foreign = (stream: string, projectionId: number): Error =>
+const createExternalWriteError = (stream: string, projectionId: number): Error =>
   new Error(`The '${stream}' stream managed by projection ${projectionId} has been written to from the outside.`)
 
-const markIn = (metadata: Uint8Array): string | undefined => {
+const readVersionTag = (metadata: Uint8Array): string | undefined => {
   try {
     const { $v } = JSON.parse(Buffer.from(metadata).toString('utf8')) as { $v?: unknown }
     return typeof $v === 'string' ? $v : undefined

@@ -6,62 +6,62 @@ import { ProjectionFaultAtPosition, createInitialProgress, startProjection } fro
 import { isSystemProjection } from './system.js'
 
 /** The delay between a commit and the projections processing it, in milliseconds. */
-const lag = 4
+const processingDelayMs = 4
 
-/** @param own the system projections, which the manager lists but does not run */
-export const createProjectionManager = (log: InMemoryLog, own: readonly ManagedProjection[]): ProjectionManager => {
-  const all = new Map(own.map((managed) => [managed.name, managed]))
+/** @param builtInProjections the system projections, which the manager lists but does not run */
+export const createProjectionManager = (log: InMemoryLog, builtInProjections: readonly ManagedProjection[]): ProjectionManager => {
+  const projections = new Map(builtInProjections.map((projection) => [projection.name, projection]))
   writeInitialized(log)
-  for (const { name } of own) {
+  for (const { name } of builtInProjections) {
     writeCreated(log, name)
   }
   let timer: NodeJS.Timeout | undefined
 
-  const fail = (managed: ManagedProjection, error: unknown): void => {
-    managed.running = undefined
-    managed.status = 'Faulted (Enabled)'
-    managed.reason = reasonOf(managed.name, error)
+  const markFaulted = (projection: ManagedProjection, error: unknown): void => {
+    projection.running = undefined
+    projection.status = 'Faulted (Enabled)'
+    projection.reason = formatFaultReason(projection.name, error)
   }
-  const begin = (managed: ManagedProjection): void => {
-    managed.reason = ''
-    managed.broken = false
-    managed.status = 'Running'
-    managed.ranAs = managed.kept.version
-    if (isSystemProjection(managed.name)) {
+  const start = (projection: ManagedProjection): void => {
+    projection.reason = ''
+    projection.broken = false
+    projection.status = 'Running'
+    projection.ranAs = projection.kept.version
+    if (isSystemProjection(projection.name)) {
       return
     }
     try {
-      managed.running = startProjection(log, managed.name, managed.id, managed.kept, managed.progress)
+      projection.running = startProjection(log, projection.name, projection.id, projection.kept, projection.progress)
     } catch {
-      managed.running = undefined
-      managed.broken = true
+      projection.running = undefined
+      projection.broken = true
     }
-    soon()
+    scheduleBatch()
   }
-  const work = (): void => {
+  const processBatch = (): void => {
     timer = undefined
-    let more = false
-    for (const managed of all.values()) {
+    let hasMoreRecords = false
+    for (const projection of projections.values()) {
       try {
-        more = (managed.running?.step() ?? false) || more
+        hasMoreRecords = (projection.running?.step() ?? false) || hasMoreRecords
       } catch (error) {
-        fail(managed, error)
+        markFaulted(projection, error)
       }
     }
-    if (more) {
-      soon(0)
+    if (hasMoreRecords) {
+      scheduleBatch(0)
     }
   }
-  const soon = (ms = lag): void => void (timer ??= setTimeout(work, ms))
-  const endFollowing = log.onCommit(() => soon())
+  const scheduleBatch = (delayMs = processingDelayMs): void => void (timer ??= setTimeout(processBatch, delayMs))
+  const unsubscribe = log.onCommit(() => scheduleBatch())
 
-  const change = (managed: ManagedProjection, kept: Partial<PersistedProjection>): void => {
-    managed.kept = { ...managed.kept, ...kept, version: managed.kept.version + 1 }
-    writePersistedProjection(log, managed.name, managed.kept)
+  const updateConfig = (projection: ManagedProjection, changes: Partial<PersistedProjection>): void => {
+    projection.kept = { ...projection.kept, ...changes, version: projection.kept.version + 1 }
+    writePersistedProjection(log, projection.name, projection.kept)
   }
-  const of = (name: string, action: (managed: ManagedProjection) => RejectionReason | void): RejectionReason | undefined => {
-    const managed = all.get(name)
-    return managed ? (action(managed) ?? undefined) : 'NotFound'
+  const withProjection = (name: string, action: (projection: ManagedProjection) => RejectionReason | void): RejectionReason | undefined => {
+    const projection = projections.get(name)
+    return projection ? (action(projection) ?? undefined) : 'NotFound'
   }
   const compiles = ({ name, id, kept }: ManagedProjection): boolean => {
     try {
@@ -71,20 +71,20 @@ export const createProjectionManager = (log: InMemoryLog, own: readonly ManagedP
       return false
     }
   }
-  const stop = (managed: ManagedProjection): void => {
-    managed.running = undefined
+  const stop = (projection: ManagedProjection): void => {
+    projection.running = undefined
   }
 
   return {
-    all,
+    all: projections,
     create: (name, query, emitEnabled) => {
-      if (all.has(name)) {
+      if (projections.has(name)) {
         return 'Conflict'
       }
-      const kept: PersistedProjection = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: versionAfter(log, name) }
+      const kept: PersistedProjection = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: getNextVersion(log, name) }
       const id = writeCreated(log, name)
       writePersistedProjection(log, name, kept)
-      const managed: ManagedProjection = {
+      const projection: ManagedProjection = {
         name,
         id,
         kept,
@@ -95,81 +95,81 @@ export const createProjectionManager = (log: InMemoryLog, own: readonly ManagedP
         ranAs: 0,
         broken: false,
       }
-      all.set(name, managed)
-      begin(managed)
+      projections.set(name, projection)
+      start(projection)
       return undefined
     },
     update: (name, query, emitEnabled) =>
-      of(name, (managed) => {
-        change(managed, { query, ...(emitEnabled !== undefined && { emitEnabled }) })
-        if (managed.kept.enabled) {
-          begin(managed)
+      withProjection(name, (projection) => {
+        updateConfig(projection, { query, ...(emitEnabled !== undefined && { emitEnabled }) })
+        if (projection.kept.enabled) {
+          start(projection)
         } else {
-          managed.reason = ''
-          managed.broken = !compiles(managed)
+          projection.reason = ''
+          projection.broken = !compiles(projection)
         }
       }),
     enable: (name) =>
-      of(name, (managed) => {
-        if (managed.kept.enabled && managed.running) {
+      withProjection(name, (projection) => {
+        if (projection.kept.enabled && projection.running) {
           return
         }
-        change(managed, { enabled: true })
-        begin(managed)
+        updateConfig(projection, { enabled: true })
+        start(projection)
       }),
-    disable: (name, how) =>
-      of(name, (managed) => {
-        if (managed.kept.enabled) {
-          change(managed, { enabled: false })
+    disable: (name, status) =>
+      withProjection(name, (projection) => {
+        if (projection.kept.enabled) {
+          updateConfig(projection, { enabled: false })
         }
-        stop(managed)
-        managed.status = managed.status.startsWith('Faulted') ? 'Faulted' : how
+        stop(projection)
+        projection.status = projection.status.startsWith('Faulted') ? 'Faulted' : status
       }),
     reset: (name) =>
-      of(name, (managed) => {
-        stop(managed)
-        managed.progress = createInitialProgress()
-        change(managed, { epoch: managed.kept.version + 1 })
-        if (managed.kept.enabled) {
-          begin(managed)
+      withProjection(name, (projection) => {
+        stop(projection)
+        projection.progress = createInitialProgress()
+        updateConfig(projection, { epoch: projection.kept.version + 1 })
+        if (projection.kept.enabled) {
+          start(projection)
         } else {
-          managed.status = 'Stopped'
+          projection.status = 'Stopped'
         }
       }),
     delete: (name) =>
-      of(name, (managed) => {
-        if (managed.status === 'Running') {
+      withProjection(name, (projection) => {
+        if (projection.status === 'Running') {
           return 'OperationFailed'
         }
-        change(managed, { enabled: false, deleted: true })
-        all.delete(name)
+        updateConfig(projection, { enabled: false, deleted: true })
+        projections.delete(name)
       }),
     save: () => {
-      const copies = [...all.values()].map(({ progress, ...managed }) => ({
-        ...managed,
+      const snapshots = [...projections.values()].map(({ progress, ...projection }) => ({
+        ...projection,
         progress: { ...progress, partitions: new Map(progress.partitions) },
       }))
       return () => {
-        for (const { name, kept, progress } of copies) {
-          const managed = all.get(name)!
-          stop(managed)
-          Object.assign(managed, { kept, progress })
+        for (const { name, kept, progress } of snapshots) {
+          const projection = projections.get(name)!
+          stop(projection)
+          Object.assign(projection, { kept, progress })
           if (kept.enabled) {
-            begin(managed)
+            start(projection)
           }
         }
       }
     },
     close: () => {
       clearTimeout(timer)
-      endFollowing()
+      unsubscribe()
     },
   }
 }
 
-const versionAfter = (log: InMemoryLog, name: string): number => log.stream(`$projections-${name}`).length
+const getNextVersion = (log: InMemoryLog, name: string): number => log.stream(`$projections-${name}`).length
 
-const reasonOf = (name: string, error: unknown): string => {
+const formatFaultReason = (name: string, error: unknown): string => {
   const message = error instanceof Error ? error.message.replace(/ \(event \d+@.*\)$/s, '') : String(error)
   if (!(error instanceof ProjectionFaultAtPosition) || message.startsWith("'emit'")) {
     return message

@@ -13,7 +13,7 @@ export interface PersistedProjection {
   readonly version: number
 }
 
-const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
+const encodeJson = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 
 /** Appends a projection's configuration to its stream. Like the server, it omits fields that are false. */
 export const writePersistedProjection = (
@@ -33,14 +33,14 @@ export const writePersistedProjection = (
     runAs: { name: '$system' },
     projectionSubsystemVersion: 4,
   }
-  const event = { id: randomUUID(), type: '$ProjectionUpdated', isJson: true, data: json(data), metadata: new Uint8Array() }
+  const event = { id: randomUUID(), type: '$ProjectionUpdated', isJson: true, data: encodeJson(data), metadata: new Uint8Array() }
   log.append(`$projections-${name}`, [event], 'any')
 }
 
 const addToList = (log: InMemoryLog, type: string, text: string): number => {
   const event = { id: randomUUID(), type, isJson: false, data: Buffer.from(text), metadata: new Uint8Array() }
-  const written = log.append('$projections-$all', [event], 'any')
-  return written.kind === 'written' ? written.revision : -1
+  const result = log.append('$projections-$all', [event], 'any')
+  return result.kind === 'written' ? result.revision : -1
 }
 
 /** Adds a projection to the server's list and returns its ID, which is its revision in that list. */

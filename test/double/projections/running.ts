@@ -39,55 +39,55 @@ export const startProjection = (
   log: InMemoryLog,
   name: string,
   projectionId: number,
-  kept: PersistedProjection,
+  config: PersistedProjection,
   progress: ProjectionProgress,
 ): RunningProjection => {
-  const { query: source, emitEnabled, epoch, version } = kept
+  const { query: source, emitEnabled, epoch, version } = config
   const emitter = createEmitter(log, { projectionId, epoch, version })
-  let current: ProjectionInput | undefined
+  let currentInput: ProjectionInput | undefined
 
-  const keep = (_: readonly RecordedEvent[], { emitted, partitions }: BatchOutcome): void => {
-    const own = `$projections-${name}-`
-    if (!emitEnabled && emitted.some(({ emissions }) => emissions.some(({ stream }) => !stream.startsWith(own)))) {
+  const persist = (_: readonly RecordedEvent[], { emitted, partitions }: BatchOutcome): void => {
+    const resultStreamPrefix = `$projections-${name}-`
+    if (!emitEnabled && emitted.some(({ emissions }) => emissions.some(({ stream }) => !stream.startsWith(resultStreamPrefix)))) {
       throw new Error("'emit' is not allowed by the projection/configuration/mode")
     }
     for (const { emissions } of emitted) {
-      emitter.write(current!, emissions)
+      emitter.write(currentInput!, emissions)
     }
     for (const [partition, state] of partitions) {
       progress.partitions.set(partition, state)
     }
   }
-  const begin = () =>
+  const startInterpreter = () =>
     createInterpreter({
       definition: { name, version: 1, source, emits: true },
       load: (partition) => progress.partitions.get(partition),
       log: () => undefined,
     })
-  const processor = createProcessor(begin, keep)
+  const processor = createProcessor(startInterpreter, persist)
   const { query } = processor
 
   return {
     beginning: query.source.kind === 'categories' ? `$ce-${query.source.names[0]}: -1` : 'C:0/P:-1',
     step: () => {
       // Process one event at a time, so that after a failure it is clear which events were persisted.
-      for (let handled = 0; progress.next < log.records.length && handled < batchSize; progress.next += 1) {
-        current = toProjectionInput(log, query.source, log.records[progress.next]!)
-        if (!current) {
+      for (let processedCount = 0; progress.next < log.records.length && processedCount < batchSize; progress.next += 1) {
+        currentInput = toProjectionInput(log, query.source, log.records[progress.next]!)
+        if (!currentInput) {
           continue
         }
         try {
-          processor.process([current.event])
+          processor.process([currentInput.event])
         } catch (error) {
-          throw new ProjectionFaultAtPosition(current.place, error)
+          throw new ProjectionFaultAtPosition(currentInput.place, error)
         }
-        handled += 1
+        processedCount += 1
         // As on the server, events without a handler do not count toward the reported progress.
-        if (!handlesEvent(query, current.event.stream, current.event.type)) {
+        if (!handlesEvent(query, currentInput.event.stream, currentInput.event.type)) {
           continue
         }
         progress.handled += 1
-        progress.place = current.place
+        progress.place = currentInput.place
       }
       return progress.next < log.records.length
     },

@@ -11,8 +11,8 @@ import type { ManagedProjection, ProjectionManager, RejectionReason } from './ma
 import { isSystemProjection } from './system.js'
 
 /** Builds the server's exact error for a command or query that got an unexpected result. */
-const refused = (expected: string, refusal: RejectionReason) =>
-  failures.unknown(`Envelope callback expected ${expected}, received ${refusal} instead`)
+const createRejectionFailure = (expected: string, reason: RejectionReason) =>
+  failures.unknown(`Envelope callback expected ${expected}, received ${reason} instead`)
 
 /**
  * Implements the gRPC projections service with the server's behavior and error messages. Only the leader manages projections.
@@ -20,48 +20,48 @@ const refused = (expected: string, refusal: RejectionReason) =>
  */
 export const projectionsService = (node: ServerNode, manager: ProjectionManager): IProjectionsServer => {
   /** Creates the handler for a command that changes a projection. */
-  const command =
+  const createCommandHandler =
     <Request, Response>(
-      make: () => Response,
+      createResponse: () => Response,
       action: (request: Request) => RejectionReason | undefined,
-      whom: 'anyUser' | 'admin' = 'anyUser',
+      requiredRole: 'anyUser' | 'admin' = 'anyUser',
     ) =>
     (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => {
-      if (!manages(node)) {
+      if (!isLeader(node)) {
         return
       }
       void handleCall(node, call, 'projections', callback, () => {
-        node.access.checkUser(call.metadata, whom)
-        const refusal = action(call.request)
-        if (refusal) {
-          throw refused('Updated', refusal)
+        node.access.checkUser(call.metadata, requiredRole)
+        const reason = action(call.request)
+        if (reason) {
+          throw createRejectionFailure('Updated', reason)
         }
-        return make()
+        return createResponse()
       })
     }
   /** Handles a query for a partition's state or result. It never responds if the projection's source does not compile. */
-  const query = <Response>(
+  const handleQuery = <Response>(
     call: { readonly metadata: ServerUnaryCall<unknown, unknown>['metadata']; getPeer(): string },
     callback: sendUnaryData<Response>,
     name: string,
     expected: string,
-    make: (managed: ManagedProjection) => Response,
+    createResponse: (projection: ManagedProjection) => Response,
   ) => {
-    const managed = manager.all.get(name)
-    if (managed?.broken || !manages(node)) {
+    const projection = manager.all.get(name)
+    if (projection?.broken || !isLeader(node)) {
       return
     }
     void handleCall(node, call, 'projections', callback, () => {
       node.access.checkUser(call.metadata, 'anyUser')
-      if (!managed) {
-        throw refused(expected, 'NotFound')
+      if (!projection) {
+        throw createRejectionFailure(expected, 'NotFound')
       }
-      return make(managed)
+      return createResponse(projection)
     })
   }
 
   return {
-    create: command(
+    create: createCommandHandler(
       () => new projections.CreateResp(),
       (request) => {
         const options = request.getOptions()!
@@ -72,41 +72,41 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
         return manager.create(mode.getName(), options.getQuery(), mode.getEmitEnabled())
       },
     ),
-    update: command(
+    update: createCommandHandler(
       () => new projections.UpdateResp(),
       (request) => {
         const options = request.getOptions()!
         return manager.update(options.getName(), options.getQuery(), options.hasEmitEnabled() ? options.getEmitEnabled() : undefined)
       },
     ),
-    delete: command(
+    delete: createCommandHandler(
       () => new projections.DeleteResp(),
       (request) => manager.delete(request.getOptions()!.getName()),
       'admin',
     ),
-    enable: command(
+    enable: createCommandHandler(
       () => new projections.EnableResp(),
       (request) => manager.enable(request.getOptions()!.getName()),
     ),
-    disable: command(
+    disable: createCommandHandler(
       () => new projections.DisableResp(),
       (request) => {
         const options = request.getOptions()!
         return manager.disable(options.getName(), options.getWriteCheckpoint() ? 'Stopped' : 'Aborted/Stopped')
       },
     ),
-    reset: command(
+    reset: createCommandHandler(
       () => new projections.ResetResp(),
       (request) => manager.reset(request.getOptions()!.getName()),
     ),
-    restartSubsystem: command(
+    restartSubsystem: createCommandHandler(
       () => new shared.Empty(),
       () => undefined,
       'admin',
     ),
     state: (call, callback) => {
       const options = call.request.getOptions()!
-      query(call, callback, options.getName(), 'ProjectionState', ({ progress }) => {
+      handleQuery(call, callback, options.getName(), 'ProjectionState', ({ progress }) => {
         const response = new projections.StateResp()
         response.setState(toValue(progress.partitions.get(options.getPartition())?.state))
         return response
@@ -114,20 +114,20 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
     },
     result: (call, callback) => {
       const options = call.request.getOptions()!
-      query(call, callback, options.getName(), 'ProjectionResult', ({ progress }) => {
-        const kept = progress.partitions.get(options.getPartition())
+      handleQuery(call, callback, options.getName(), 'ProjectionResult', ({ progress }) => {
+        const partition = progress.partitions.get(options.getPartition())
         const response = new projections.ResultResp()
-        response.setResult(toValue(kept?.result ?? kept?.state))
+        response.setResult(toValue(partition?.result ?? partition?.state))
         return response
       })
     },
-    statistics: (call) => manages(node) && void statistics(node, manager, call),
+    statistics: (call) => isLeader(node) && void sendStatistics(node, manager, call),
   }
 }
 
-const manages = (node: ServerNode): boolean => leaderOf(node)?.isSelf ?? false
+const isLeader = (node: ServerNode): boolean => leaderOf(node)?.isSelf ?? false
 
-const statistics = async (
+const sendStatistics = async (
   node: ServerNode,
   manager: ProjectionManager,
   call: ServerWritableStream<StatisticsReq, StatisticsResp>,
@@ -137,28 +137,29 @@ const statistics = async (
     node,
     call,
     'projections',
-    (failure, all = []) => {
+    (failure, matchingProjections = []) => {
       if (failure) {
         return void call.emit('error', failure)
       }
-      for (const managed of all) {
+      for (const projection of matchingProjections) {
         const response = new projections.StatisticsResp()
-        response.setDetails(toDetails(node.log, managed))
+        response.setDetails(toDetails(node.log, projection))
         call.write(response)
       }
       call.end()
     },
     () => {
       node.access.checkUser(call.metadata, 'anyUser')
-      const all = name === '' ? [...manager.all.values()] : [...manager.all.values()].filter((managed) => managed.name === name)
-      if (name !== '' && all.length === 0) {
-        throw refused('Statistics', 'NotFound')
+      const matchingProjections =
+        name === '' ? [...manager.all.values()] : [...manager.all.values()].filter((projection) => projection.name === name)
+      if (name !== '' && matchingProjections.length === 0) {
+        throw createRejectionFailure('Statistics', 'NotFound')
       }
       // A single projection that does not compile makes the whole listing fail.
-      if (all.some(({ broken }) => broken)) {
+      if (matchingProjections.some(({ broken }) => broken)) {
         throw failures.unknown('Exception was thrown by handler.')
       }
-      return all.toSorted((a, b) => Number(isSystemProjection(b.name)) - Number(isSystemProjection(a.name)))
+      return matchingProjections.toSorted((a, b) => Number(isSystemProjection(b.name)) - Number(isSystemProjection(a.name)))
     },
   ).catch((error: unknown) => void call.emit('error', toGrpcFailure(error)))
 }

@@ -20,27 +20,27 @@ export const toProjectionInput = (log: InMemoryLog, source: QuerySource, record:
     if (record.isScavenged || stream.startsWith('$') || record.type === '$>') {
       return undefined
     }
-    const at = Number(position)
-    return fed(record, `C:${at}/P:${at}`, { $c: at, $p: at })
+    const commitPosition = Number(position)
+    return createInput(record, `C:${commitPosition}/P:${commitPosition}`, { $c: commitPosition, $p: commitPosition })
   }
-  const wanted = source.kind === 'streams' ? source.names : source.names.map((name) => `$ce-${name}`)
-  if (!wanted.includes(stream)) {
+  const sourceStreams = source.kind === 'streams' ? source.names : source.names.map((name) => `$ce-${name}`)
+  if (!sourceStreams.includes(stream)) {
     return undefined
   }
   const { event } = resolveLink(log, record)
-  return event && fed(event, `${stream}: ${revision}`, { $s: { [stream]: revision } })
+  return event && createInput(event, `${stream}: ${revision}`, { $s: { [stream]: revision } })
 }
 
-const fed = (record: LogRecord, place: string, mark: JsonObject): ProjectionInput | undefined => {
-  const data = parse(record.data)
+const createInput = (record: LogRecord, place: string, mark: JsonObject): ProjectionInput | undefined => {
+  const data = parseJson(record.data)
   if (!record.isJson || data === undefined) {
     return undefined
   }
   const { id, type, stream, revision, position } = record
-  return { event: { id, type, stream, revision, position, data, metadata: parse(record.metadata) ?? {} }, place, mark }
+  return { event: { id, type, stream, revision, position, data, metadata: parseJson(record.metadata) ?? {} }, place, mark }
 }
 
-const parse = (bytes: Uint8Array): JsonObject | undefined => {
+const parseJson = (bytes: Uint8Array): JsonObject | undefined => {
   try {
     return JSON.parse(Buffer.from(bytes).toString('utf8')) as JsonObject
   } catch {

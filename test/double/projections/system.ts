@@ -1,21 +1,21 @@
 import type { ManagedProjection, ProjectionManager } from './managed.js'
 import { createInitialProgress } from './running.js'
 
-const names = ['$streams', '$stream_by_category', '$by_category', '$by_event_type', '$by_correlation_id']
+const systemProjectionNames = ['$streams', '$stream_by_category', '$by_category', '$by_event_type', '$by_correlation_id']
 
-export const isSystemProjection = (name: string): boolean => names.includes(name)
+export const isSystemProjection = (name: string): boolean => systemProjectionNames.includes(name)
 
 /**
  * Returns the system projections, which can be listed, enabled, and disabled. Only `$by_category` produces output, which
  * `log/by-category.ts` writes while that projection is running.
  */
-export const systemProjections = (started: boolean): ManagedProjection[] =>
-  names.map((name, id) => ({
+export const systemProjections = (isRunning: boolean): ManagedProjection[] =>
+  systemProjectionNames.map((name, id) => ({
     name,
     id: id + 1,
-    kept: { query: '', emitEnabled: true, enabled: started, deleted: false, epoch: -1, version: 0 },
+    kept: { query: '', emitEnabled: true, enabled: isRunning, deleted: false, epoch: -1, version: 0 },
     progress: createInitialProgress(),
-    status: started ? 'Running' : 'Stopped',
+    status: isRunning ? 'Running' : 'Stopped',
     reason: '',
     running: undefined,
     ranAs: 0,

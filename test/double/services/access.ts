@@ -13,19 +13,18 @@ export type Users = Readonly<Record<string, User>>
 
 export type StreamPermission = '$r' | '$w' | '$d'
 
-/** @schemaName Access */
 export interface AccessControl {
-  /** @throws Failure if the caller does not have that right on the stream */
+  /** @throws Failure if the caller does not have the permission on the stream */
   check(call: Metadata, stream: string, right: StreamPermission): void
   /**
    * Checks access to projections, which requires either any authenticated user or a member of `$admins` or `$ops`.
    * @throws Failure for any other caller
    */
-  checkUser(call: Metadata, whom: 'anyUser' | 'admin'): void
+  checkUser(call: Metadata, requiredRole: 'anyUser' | 'admin'): void
 }
 
-const everybody = '$all'
-const admins = '$admins'
+const allUsersRole = '$all'
+const adminRole = '$admins'
 
 type Acl = StreamMetadata['acl']
 
@@ -38,10 +37,10 @@ const getDefaultAcl = (log: InMemoryLog, stream: string): Acl => {
 
 /** Authenticates users by name and password, and authorizes them against the ACLs in stream metadata. */
 export const createAccessControl = (log: InMemoryLog, users: Users | undefined): AccessControl => {
-  const rolesOf = (call: Metadata): readonly string[] => {
+  const authenticate = (call: Metadata): readonly string[] => {
     const header = call.get('authorization')[0]
     if (header === undefined) {
-      return [everybody]
+      return [allUsersRole]
     }
     const [name = '', password] = Buffer.from(String(header).replace(/^Basic /, ''), 'base64')
       .toString('utf8')
@@ -50,15 +49,15 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
     if (!user || user.password !== password) {
       throw failures.unauthenticated()
     }
-    return [everybody, name, ...user.groups]
+    return [allUsersRole, name, ...user.groups]
   }
   return {
-    checkUser: (call, whom) => {
+    checkUser: (call, requiredRole) => {
       if (!users) {
         return
       }
-      const roles = rolesOf(call)
-      if (whom === 'admin' ? !roles.includes(admins) && !roles.includes('$ops') : roles.length < 2) {
+      const roles = authenticate(call)
+      if (requiredRole === 'admin' ? !roles.includes(adminRole) && !roles.includes('$ops') : roles.length < 2) {
         throw failures.accessDenied()
       }
     },
@@ -66,18 +65,18 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
       if (!users) {
         return
       }
-      const roles = rolesOf(call)
-      if (roles.includes(admins)) {
+      const roles = authenticate(call)
+      if (roles.includes(adminRole)) {
         return
       }
-      const meta = isMetastream(stream)
-      const acl = log.metadata(meta ? originalOf(stream) : stream).acl ?? {}
-      const permission = meta && right !== '$d' ? right.replace('$', '$m') : right
-      const wanted =
+      const isMetadataStream = isMetastream(stream)
+      const acl = log.metadata(isMetadataStream ? originalOf(stream) : stream).acl ?? {}
+      const permission = isMetadataStream && right !== '$d' ? right.replace('$', '$m') : right
+      const allowedRoles =
         acl[permission] ??
-        getDefaultAcl(log, meta ? originalOf(stream) : stream)?.[permission] ??
-        (stream.startsWith('$') ? admins : everybody)
-      if (![wanted].flat().some((role) => roles.includes(role))) {
+        getDefaultAcl(log, isMetadataStream ? originalOf(stream) : stream)?.[permission] ??
+        (stream.startsWith('$') ? adminRole : allUsersRole)
+      if (![allowedRoles].flat().some((role) => roles.includes(role))) {
         throw failures.accessDenied()
       }
     },

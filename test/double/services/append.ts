@@ -35,40 +35,40 @@ export const append = (node: ServerNode) => (call: ServerReadableStream<AppendRe
   })
 }
 
-const toResponse = (stream: string, expected: ExpectedStreamState, written: LogAppendResult): Response => {
-  if (written.kind === 'deleted') {
+const toResponse = (stream: string, expected: ExpectedStreamState, result: LogAppendResult): Response => {
+  if (result.kind === 'deleted') {
     throw failures.streamDeleted(stream)
   }
   const response = new AppendResp()
-  if (written.kind === 'wrong') {
-    const wrong = new AppendResp.WrongExpectedVersion()
+  if (result.kind === 'wrong') {
+    const wrongVersion = new AppendResp.WrongExpectedVersion()
     if (expected === 'any') {
-      wrong.setExpectedAny(new shared.Empty())
+      wrongVersion.setExpectedAny(new shared.Empty())
     } else if (expected === 'streamExists') {
-      wrong.setExpectedStreamExists(new shared.Empty())
+      wrongVersion.setExpectedStreamExists(new shared.Empty())
     } else if (expected === 'noStream') {
-      wrong.setExpectedNoStream(new shared.Empty())
+      wrongVersion.setExpectedNoStream(new shared.Empty())
     } else {
-      wrong.setExpectedRevision(String(expected))
+      wrongVersion.setExpectedRevision(String(expected))
     }
-    if (written.actual < 0) {
-      wrong.setCurrentNoStream(new shared.Empty())
+    if (result.actual < 0) {
+      wrongVersion.setCurrentNoStream(new shared.Empty())
     } else {
-      wrong.setCurrentRevision(String(written.actual))
+      wrongVersion.setCurrentRevision(String(result.actual))
     }
-    response.setWrongExpectedVersion(wrong)
+    response.setWrongExpectedVersion(wrongVersion)
     return response
   }
   const success = new AppendResp.Success()
-  if (written.revision < 0) {
+  if (result.revision < 0) {
     success.setNoStream(new shared.Empty())
   } else {
-    success.setCurrentRevision(String(written.revision))
+    success.setCurrentRevision(String(result.revision))
   }
-  if (written.position < 0n) {
+  if (result.position < 0n) {
     success.setNoPosition(new shared.Empty())
   } else {
-    success.setPosition(withPosition(written.position, new AppendResp.Position()))
+    success.setPosition(withPosition(result.position, new AppendResp.Position()))
   }
   response.setSuccess(success)
   return response

@@ -10,43 +10,43 @@ import { applyFaultAfter, applyFaultBefore, checkLeader, toGrpcFailure, leaderOf
 
 type Call = ServerDuplexStream<BatchAppendReq, BatchAppendResp>
 
-interface Pending {
+interface PendingAppend {
   readonly options: BatchAppendReq.Options
   readonly events: ProposedEvent[]
 }
 
 /** Handles many appends on one call. Each append is identified by its correlation ID and may span several messages. */
 export const batchAppend = (node: ServerNode) => (call: Call) => {
-  const pending = new Map<string, Pending>()
-  let underWay = 0
-  let ended = false
+  const pendingAppends = new Map<string, PendingAppend>()
+  let inFlightCount = 0
+  let hasClientEnded = false
   const endWhenDone = () => {
-    if (ended && underWay === 0) {
+    if (hasClientEnded && inFlightCount === 0) {
       call.end()
     }
   }
   call.on('error', () => undefined)
   call.on('end', () => {
-    ended = true
+    hasClientEnded = true
     endWhenDone()
   })
   call.on('data', (request: BatchAppendReq) => {
     const id = parseUuid(request.getCorrelationId())
     const options = request.getOptions()
-    const known = pending.get(id) ?? (options && { options, events: [] })
-    if (!known) {
+    const pendingAppend = pendingAppends.get(id) ?? (options && { options, events: [] })
+    if (!pendingAppend) {
       return
     }
-    pending.set(id, known)
-    known.events.push(...request.getProposedMessagesList().map(parseProposedEvent))
-    const tooLarge = measureAppendSize(known.events) > maxAppendSize
-    if (!tooLarge && !request.getIsFinal()) {
+    pendingAppends.set(id, pendingAppend)
+    pendingAppend.events.push(...request.getProposedMessagesList().map(parseProposedEvent))
+    const isTooLarge = measureAppendSize(pendingAppend.events) > maxAppendSize
+    if (!isTooLarge && !request.getIsFinal()) {
       return
     }
-    pending.delete(id)
-    underWay += 1
-    void write(node, call, request, known, tooLarge).finally(() => {
-      underWay -= 1
+    pendingAppends.delete(id)
+    inFlightCount += 1
+    void write(node, call, request, pendingAppend, isTooLarge).finally(() => {
+      inFlightCount -= 1
       endWhenDone()
     })
   })
@@ -56,11 +56,11 @@ const write = async (
   node: ServerNode,
   call: Call,
   request: BatchAppendReq,
-  { options, events }: Pending,
-  tooLarge: boolean,
+  { options, events }: PendingAppend,
+  isTooLarge: boolean,
 ): Promise<void> => {
   const stream = Buffer.from(options.getStreamIdentifier()?.getStreamName_asU8() ?? []).toString('utf8')
-  const say = (response: BatchAppendResp) => {
+  const respond = (response: BatchAppendResp) => {
     response.setCorrelationId(request.getCorrelationId())
     response.setStreamIdentifier(toIdentifier(stream))
     if (call.writable) {
@@ -70,26 +70,26 @@ const write = async (
   const fault = node.faults.take('append')
   try {
     if (!leaderOf(node)) {
-      return say(batchResponses.notReady())
+      return respond(batchResponses.notReady())
     }
     checkLeader(node, call)
     await applyFaultBefore(node, call, fault)
     if (stream === '') {
-      return say(batchResponses.badRequest('Value cannot be null or empty.'))
+      return respond(batchResponses.badRequest('Value cannot be null or empty.'))
     }
-    if (tooLarge) {
-      return say(batchResponses.tooLarge())
+    if (isTooLarge) {
+      return respond(batchResponses.tooLarge())
     }
-    if (deadlineOf(options) <= Date.now()) {
-      return say(batchResponses.late())
+    if (getDeadline(options) <= Date.now()) {
+      return respond(batchResponses.late())
     }
     const expected = parseExpectedState(options, options.hasStreamPosition() ? options.getStreamPosition() : undefined)
-    if (!allowed(node, call, stream)) {
-      return say(batchResponses.denied())
+    if (!canWrite(node, call, stream)) {
+      return respond(batchResponses.denied())
     }
-    const written = node.log.append(stream, events, expected)
+    const result = node.log.append(stream, events, expected)
     await applyFaultAfter(node, call, fault)
-    say(batchResponses.of(stream, expected, written))
+    respond(batchResponses.of(stream, expected, result))
   } catch (error) {
     // As on the server, an error that is not specific to one append ends the whole call, including all pending appends.
     const failure = toGrpcFailure(error)
@@ -99,7 +99,7 @@ const write = async (
   }
 }
 
-const allowed = (node: ServerNode, call: Call, stream: string): boolean => {
+const canWrite = (node: ServerNode, call: Call, stream: string): boolean => {
   try {
     node.access.check(call.metadata, stream, '$w')
     return true
@@ -111,4 +111,4 @@ const allowed = (node: ServerNode, call: Call, stream: string): boolean => {
   }
 }
 
-const deadlineOf = (options: BatchAppendReq.Options): number => options.getDeadline()?.toDate().getTime() ?? Infinity
+const getDeadline = (options: BatchAppendReq.Options): number => options.getDeadline()?.toDate().getTime() ?? Infinity

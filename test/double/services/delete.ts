@@ -11,27 +11,27 @@ import { handleCall } from './node.js'
 
 type Options = DeleteReq.Options | TombstoneReq.Options
 
-const perform = (node: ServerNode, call: GrpcCall, options: Options | undefined, hard: boolean): bigint => {
+const performDelete = (node: ServerNode, call: GrpcCall, options: Options | undefined, isHardDelete: boolean): bigint => {
   if (!options) {
     throw failures.invalid('options are missing')
   }
   const stream = parseStreamName(options.getStreamIdentifier())
   node.access.check(call.metadata, stream, '$d')
   const expected: ExpectedStreamState = parseExpectedState(options, options.hasRevision() ? options.getRevision() : undefined)
-  const deleted: LogDeleteResult = hard ? node.log.tombstone(stream, expected) : node.log.delete(stream, expected)
-  if (deleted.kind === 'deleted') {
+  const result: LogDeleteResult = isHardDelete ? node.log.tombstone(stream, expected) : node.log.delete(stream, expected)
+  if (result.kind === 'deleted') {
     throw failures.streamDeleted(stream)
   }
-  if (deleted.kind === 'wrong') {
-    throw failures.wrongExpectedVersion('Delete', stream, formatExpectedVersion(expected), deleted.actual)
+  if (result.kind === 'wrong') {
+    throw failures.wrongExpectedVersion('Delete', stream, formatExpectedVersion(expected), result.actual)
   }
-  return deleted.position
+  return result.position
 }
 
 /** Soft-deletes a stream. Readers see it as missing, and a later append continues from its last revision. */
 export const deleteStream = (node: ServerNode) => (call: ServerUnaryCall<DeleteReq, DeleteResp>, callback: sendUnaryData<DeleteResp>) =>
   void handleCall(node, call, 'delete', callback, () => {
-    const position = perform(node, call, call.request.getOptions(), false)
+    const position = performDelete(node, call, call.request.getOptions(), false)
     const response = new streams.DeleteResp()
     response.setPosition(withPosition(position, new streams.DeleteResp.Position()))
     return response
@@ -41,7 +41,7 @@ export const deleteStream = (node: ServerNode) => (call: ServerUnaryCall<DeleteR
 export const tombstone =
   (node: ServerNode) => (call: ServerUnaryCall<TombstoneReq, TombstoneResp>, callback: sendUnaryData<TombstoneResp>) =>
     void handleCall(node, call, 'delete', callback, () => {
-      const position = perform(node, call, call.request.getOptions(), true)
+      const position = performDelete(node, call, call.request.getOptions(), true)
       const response = new streams.TombstoneResp()
       response.setPosition(withPosition(position, new streams.TombstoneResp.Position()))
       return response

@@ -7,7 +7,7 @@ import type { GossipImplementation, ServerFeaturesImplementation } from './imple
 /** The server version whose behavior the double reproduces. */
 const serverVersion = '22.10.5'
 
-const featuresOf: Readonly<Record<string, readonly string[]>> = {
+const featuresByPath: Readonly<Record<string, readonly string[]>> = {
   '/event_store.client.streams.streams/read': ['position', 'events'],
   '/event_store.client.streams.streams/batchappend': ['deadline_duration'],
   '/event_store.client.projections.projections/create': ['track_emitted_streams'],
@@ -17,17 +17,17 @@ const featuresOf: Readonly<Record<string, readonly string[]>> = {
 export const serverFeatures = (node: ServerNode, paths: readonly string[]): ServerFeaturesImplementation => ({
   getSupportedMethods: (call, callback) =>
     void handleCall(node, call, 'features', callback, () => {
-      const supported = new features.SupportedMethods()
-      supported.setEventStoreServerVersion(serverVersion)
+      const supportedMethods = new features.SupportedMethods()
+      supportedMethods.setEventStoreServerVersion(serverVersion)
       for (const path of paths) {
         const [, service = '', name = ''] = path.toLowerCase().split('/')
         const method = new features.SupportedMethod()
         method.setServiceName(service)
         method.setMethodName(name)
-        method.setFeaturesList([...(featuresOf[path.toLowerCase()] ?? [])])
-        supported.addMethods(method)
+        method.setFeaturesList([...(featuresByPath[path.toLowerCase()] ?? [])])
+        supportedMethods.addMethods(method)
       }
-      return supported
+      return supportedMethods
     }),
 })
 

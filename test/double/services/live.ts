@@ -12,57 +12,57 @@ export const createSlowConsumerFailure = (): Failure =>
 /**
  * Streams new commits to a subscriber. As on the server, a subscriber is dropped when its backlog exceeds the live buffer.
  *
- * @param next the log index to start from
+ * @param startIndex the log index to start from
  * @param toResponses converts a record to the messages for this subscriber
  * @throws Failure when the server ends the subscription
  */
 export const streamLiveEvents = async (
   node: ServerNode,
-  outlet: ResponseWriter,
-  next: number,
+  writer: ResponseWriter,
+  startIndex: number,
   toResponses: (record: LogRecord) => readonly ReadResp[],
 ): Promise<void> => {
-  const waiting: ReadResp[] = []
-  const over = Promise.withResolvers<void>()
-  let at = next
-  let sending = false
+  const backlog: ReadResp[] = []
+  const completion = Promise.withResolvers<void>()
+  let nextIndex = startIndex
+  let isSending = false
 
-  const send = async (): Promise<void> => {
-    if (sending) {
+  const sendBacklog = async (): Promise<void> => {
+    if (isSending) {
       return
     }
-    sending = true
-    while (waiting.length > 0 && !outlet.gone) {
-      await outlet.send(waiting.shift()!)
+    isSending = true
+    while (backlog.length > 0 && !writer.gone) {
+      await writer.send(backlog.shift()!)
     }
-    sending = false
+    isSending = false
   }
-  const take = () => {
+  const enqueueNewRecords = () => {
     try {
-      for (; at < node.log.records.length; at += 1) {
-        waiting.push(...toResponses(node.log.records[at]!))
+      for (; nextIndex < node.log.records.length; nextIndex += 1) {
+        backlog.push(...toResponses(node.log.records[nextIndex]!))
       }
     } catch (error) {
-      over.reject(toGrpcFailure(error))
+      completion.reject(toGrpcFailure(error))
     }
-    void send()
-    if (waiting.length > node.liveBuffer) {
-      over.reject(createSlowConsumerFailure())
+    void sendBacklog()
+    if (backlog.length > node.liveBuffer) {
+      completion.reject(createSlowConsumerFailure())
     }
   }
-  const drop = (why: Failure) => over.reject(why)
-  const leave = () => over.resolve()
-  const end = node.log.onCommit(take)
+  const drop = (failure: Failure) => completion.reject(failure)
+  const onDisconnect = () => completion.resolve()
+  const unsubscribe = node.log.onCommit(enqueueNewRecords)
   node.live.add(drop)
-  outlet.signal.addEventListener('abort', leave)
-  if (outlet.gone) {
-    leave()
+  writer.signal.addEventListener('abort', onDisconnect)
+  if (writer.gone) {
+    onDisconnect()
   }
-  take()
+  enqueueNewRecords()
   try {
-    await over.promise
+    await completion.promise
   } finally {
-    end()
+    unsubscribe()
     node.live.delete(drop)
   }
 }

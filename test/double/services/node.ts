@@ -15,7 +15,7 @@ export interface ServerNode {
   /** The number of events that can queue up for a live subscriber before it is dropped as too slow. */
   readonly liveBuffer: number
   /** One function for each open live subscription, which ends that subscription. */
-  readonly live: Set<(why: Failure) => void>
+  readonly live: Set<(failure: Failure) => void>
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   looked: number
   /** The number of reads of single streams, by category. */
@@ -33,7 +33,7 @@ export interface ClusterMember {
   readonly isSelf: boolean
 }
 
-/** The members that all kinds of gRPC calls have in common. */
+/** The properties that all kinds of gRPC calls have in common. */
 export interface GrpcCall {
   readonly metadata: Metadata
   getPeer(): string
@@ -45,7 +45,7 @@ class Cut extends Error {}
 /** Returns the leader, or undefined during an election. */
 export const leaderOf = (node: ServerNode): ClusterMember | undefined => node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
 
-const notLeader = (node: ServerNode): Failure => {
+const createNotLeaderFailure = (node: ServerNode): Failure => {
   const { host, port } = leaderOf(node) ?? node.members()[0]!
   return failures.notLeader(host, port)
 }
@@ -57,11 +57,11 @@ export const checkLeader = (node: ServerNode, call: GrpcCall): void => {
     throw failures.unavailable()
   }
   if (call.metadata.get('requires-leader')[0] === 'true' && !leader.isSelf) {
-    throw notLeader(node)
+    throw createNotLeaderFailure(node)
   }
 }
 
-const dropped = (node: ServerNode, call: GrpcCall): Cut => {
+const destroyConnection = (node: ServerNode, call: GrpcCall): Cut => {
   node.cut(call.getPeer())
   return new Cut()
 }
@@ -72,10 +72,10 @@ export const applyFaultBefore = async (node: ServerNode, call: GrpcCall, fault: 
     return waitForFaultDelay(fault)
   }
   if (fault?.kind === 'drop-before') {
-    throw dropped(node, call)
+    throw destroyConnection(node, call)
   }
   if (fault?.kind === 'not-leader') {
-    throw notLeader(node)
+    throw createNotLeaderFailure(node)
   }
   if (fault?.kind === 'unavailable') {
     throw failures.unavailable()
@@ -100,7 +100,7 @@ export const applyFaultAfter = async (node: ServerNode, call: GrpcCall, fault: F
     return waitForFaultDelay(fault)
   }
   if (fault?.kind === 'drop-after') {
-    throw dropped(node, call)
+    throw destroyConnection(node, call)
   }
   if (fault?.kind === 'timeout-after') {
     throw failures.timeout('Commit phase timeout.')
@@ -108,7 +108,7 @@ export const applyFaultAfter = async (node: ServerNode, call: GrpcCall, fault: F
 }
 
 /** Destroys a call's connection in the middle of a read. */
-export const dropConnection = (node: ServerNode, call: GrpcCall): void => void dropped(node, call)
+export const dropConnection = (node: ServerNode, call: GrpcCall): void => void destroyConnection(node, call)
 
 /** Converts an error to the gRPC failure that ends the call. Returns undefined if the connection is already gone. */
 export const toGrpcFailure = (error: unknown): Failure | undefined => {
@@ -124,7 +124,7 @@ export const handleCall = async <T>(
   call: GrpcCall,
   operation: Operation,
   respond: (failure: Failure | null, response?: T) => void,
-  work: () => T | Promise<T>,
+  action: () => T | Promise<T>,
 ): Promise<void> => {
   const fault = node.faults.take(operation)
   try {
@@ -132,7 +132,7 @@ export const handleCall = async <T>(
       checkLeader(node, call)
     }
     await applyFaultBefore(node, call, fault)
-    const response = await work()
+    const response = await action()
     await applyFaultAfter(node, call, fault)
     respond(null, response)
   } catch (error) {

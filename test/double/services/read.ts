@@ -17,19 +17,19 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
   try {
     const request = parseRead(call.request)
     const fault = node.faults.take(request.live ? 'subscribe' : 'read')
-    const outlet = createResponseWriter(node, call, fault)
+    const writer = createResponseWriter(node, call, fault)
     checkLeader(node, call)
     await applyFaultBefore(node, call, fault)
     node.access.check(call.metadata, request.stream ?? '$all', '$r')
     if (request.live) {
-      await subscribe(node, outlet, request)
+      await subscribe(node, writer, request)
     } else if (request.stream === undefined) {
-      await readAll(node, outlet, request)
+      await readAll(node, writer, request)
     } else {
-      await readStream(node, outlet, request, request.stream)
+      await readStream(node, writer, request, request.stream)
     }
     await applyFaultAfter(node, call, fault)
-    if (!outlet.gone) {
+    if (!writer.gone) {
       call.end()
     }
   } catch (error) {
@@ -40,57 +40,57 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
   }
 }
 
-const readStream = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
+const readStream = async (node: ServerNode, writer: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
   node.streamReads.set(categoryOf(stream), (node.streamReads.get(categoryOf(stream)) ?? 0) + 1)
   const { backwards, from, limit } = request
   const step = backwards ? -1 : 1
   if (limit === 0 || (from === 'end' && !backwards)) {
     throw failures.unknown('Unexpected ReadStreamResult: Error')
   }
-  let next = from === 'start' ? 0 : from === 'end' ? Number.MAX_SAFE_INTEGER : Number(from)
-  let left = limit
+  let nextRevision = from === 'start' ? 0 : from === 'end' ? Number.MAX_SAFE_INTEGER : Number(from)
+  let remaining = limit
   // Read one page at a time, as the server does, so that events written during the read are included.
-  while (left > 0 && !outlet.gone) {
+  while (remaining > 0 && !writer.gone) {
     const view = viewStream(node.log, stream)
     if (view.kind === 'deleted') {
       throw failures.streamDeleted(stream)
     }
     if (view.kind === 'missing') {
-      return outlet.send(toStreamNotFound(stream))
+      return writer.send(toStreamNotFound(stream))
     }
-    next = backwards ? Math.min(next, view.head) : Math.max(next, view.first)
-    for (let taken = 0; taken < readPageSize && left > 0; taken += 1, left -= 1, next += step) {
-      if (next < view.first || next > view.head || outlet.gone) {
+    nextRevision = backwards ? Math.min(nextRevision, view.head) : Math.max(nextRevision, view.first)
+    for (let sentCount = 0; sentCount < readPageSize && remaining > 0; sentCount += 1, remaining -= 1, nextRevision += step) {
+      if (nextRevision < view.first || nextRevision > view.head || writer.gone) {
         return
       }
-      await sendRecord(node, outlet, request, view.records[next]!)
+      await sendRecord(node, writer, request, view.records[nextRevision]!)
     }
     await breathe()
   }
 }
 
-const readAll = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest): Promise<void> => {
+const readAll = async (node: ServerNode, writer: ResponseWriter, request: ReadRequest): Promise<void> => {
   const { records } = node.log
   const { backwards, from, limit, filter } = request
   const step = backwards ? -1 : 1
   const start = from === 'start' ? 0 : from === 'end' ? records.length : indexAt(records, from)
-  let next = backwards ? start - 1 : start
-  let left = limit
-  for (let looked = 1; left > 0 && !outlet.gone; looked += 1, next += step) {
-    const record = records[next]
+  let nextIndex = backwards ? start - 1 : start
+  let remaining = limit
+  for (let scannedCount = 1; remaining > 0 && !writer.gone; scannedCount += 1, nextIndex += step) {
+    const record = records[nextIndex]
     if (!record) {
       return
     }
     node.looked += 1
     if (!record.isScavenged && (!filter || filter.matches(record))) {
-      await sendRecord(node, outlet, request, record)
-      left -= 1
+      await sendRecord(node, writer, request, record)
+      remaining -= 1
     }
-    if (looked % readPageSize === 0) {
+    if (scannedCount % readPageSize === 0) {
       await breathe()
     }
   }
 }
 
-const sendRecord = (node: ServerNode, outlet: ResponseWriter, { resolveLinks }: ReadRequest, record: LogRecord): Promise<void> =>
-  outlet.send(toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record }))
+const sendRecord = (node: ServerNode, writer: ResponseWriter, { resolveLinks }: ReadRequest, record: LogRecord): Promise<void> =>
+  writer.send(toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record }))

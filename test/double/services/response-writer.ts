@@ -19,35 +19,35 @@ export interface ResponseWriter {
 }
 
 export const createResponseWriter = (node: ServerNode, call: ReadCall, fault: Fault | undefined): ResponseWriter => {
-  const gone = new AbortController()
-  call.on('cancelled', () => gone.abort())
-  call.on('close', () => gone.abort())
-  call.on('error', () => gone.abort())
-  let events = 0
+  const disconnection = new AbortController()
+  call.on('cancelled', () => disconnection.abort())
+  call.on('close', () => disconnection.abort())
+  call.on('error', () => disconnection.abort())
+  let eventCount = 0
 
-  const misbehave = async (): Promise<void> => {
+  const applyFault = async (): Promise<void> => {
     if (fault?.kind === 'slow') {
       await waitForFaultDelay(fault)
     }
-    if (fault?.kind === 'break' && events >= (fault.after ?? 1)) {
-      gone.abort()
+    if (fault?.kind === 'break' && eventCount >= (fault.after ?? 1)) {
+      disconnection.abort()
       dropConnection(node, call)
     }
-    events += 1
+    eventCount += 1
   }
   return {
     get gone() {
-      return gone.signal.aborted
+      return disconnection.signal.aborted
     },
-    signal: gone.signal,
+    signal: disconnection.signal,
     send: async (response) => {
       if (fault && response.hasEvent()) {
-        await misbehave()
+        await applyFault()
       }
-      if (gone.signal.aborted || call.write(response)) {
+      if (disconnection.signal.aborted || call.write(response)) {
         return
       }
-      await once(call, 'drain', { signal: gone.signal }).catch(() => undefined)
+      await once(call, 'drain', { signal: disconnection.signal }).catch(() => undefined)
     },
   }
 }

@@ -12,76 +12,76 @@ import type { ServerNode } from './node.js'
 import type { ResponseWriter } from './response-writer.js'
 
 /** How often the server checks whether a missing stream has been created, in milliseconds. */
-const lookAgain = 50
+const missingStreamPollMs = 50
 
 /** Catches up page by page at the reader's pace, and then switches to live events. Runs until an error occurs or the reader disconnects. */
-export const subscribe = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest): Promise<void> => {
+export const subscribe = async (node: ServerNode, writer: ResponseWriter, request: ReadRequest): Promise<void> => {
   // Capture the end of the log first, so that every event written after the confirmation is delivered.
-  const end = node.log.records.length
-  await outlet.send(toConfirmation(randomUUID()))
+  const endIndex = node.log.records.length
+  await writer.send(toConfirmation(randomUUID()))
   if (request.stream === undefined) {
-    await subscribeToAll(node, outlet, request, end)
+    await subscribeToAll(node, writer, request, endIndex)
   } else {
-    await subscribeToStream(node, outlet, request, request.stream)
+    await subscribeToStream(node, writer, request, request.stream)
   }
 }
 
 const subscribeToAll = async (
   node: ServerNode,
-  outlet: ResponseWriter,
+  writer: ResponseWriter,
   { from, filter, resolveLinks }: ReadRequest,
-  end: number,
+  endIndex: number,
 ): Promise<void> => {
   const { records } = node.log
   // If no event has exactly this position, the server skips the first event after it.
-  let next = from === 'start' ? 0 : from === 'end' ? end : indexAt(records, from) + 1
-  let looked = 0
+  let nextIndex = from === 'start' ? 0 : from === 'end' ? endIndex : indexAt(records, from) + 1
+  let scannedCount = 0
   const toResponse = (record: LogRecord) => toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record })
-  while (next < records.length && !outlet.gone) {
-    let reached = records[next]!.position
-    let taken = 0
+  while (nextIndex < records.length && !writer.gone) {
+    let lastPosition = records[nextIndex]!.position
+    let sentCount = 0
     for (
       let window = 0;
-      window < (filter?.window ?? readPageSize) && taken < readPageSize && next < records.length;
-      window += 1, next += 1
+      window < (filter?.window ?? readPageSize) && sentCount < readPageSize && nextIndex < records.length;
+      window += 1, nextIndex += 1
     ) {
-      const record = records[next]!
-      looked += 1
+      const record = records[nextIndex]!
+      scannedCount += 1
       if (record.isScavenged || (filter && !filter.matches(record))) {
         continue
       }
-      taken += 1
-      reached = record.position
-      await outlet.send(toResponse(record))
+      sentCount += 1
+      lastPosition = record.position
+      await writer.send(toResponse(record))
     }
-    if (filter && next < records.length && looked >= filter.checkpointEvery) {
-      looked %= filter.checkpointEvery
-      await outlet.send(toCheckpoint(reached))
+    if (filter && nextIndex < records.length && scannedCount >= filter.checkpointEvery) {
+      scannedCount %= filter.checkpointEvery
+      await writer.send(toCheckpoint(lastPosition))
     }
     await breathe()
   }
   // Servers send this message starting with version 23.10.
-  await outlet.send(toCaughtUp())
-  await streamLiveEvents(node, outlet, next, (record) => {
+  await writer.send(toCaughtUp())
+  await streamLiveEvents(node, writer, nextIndex, (record) => {
     if (!filter) {
       return [toResponse(record)]
     }
     const responses = filter.matches(record) ? [toResponse(record)] : []
-    looked += 1
-    if (looked < filter.checkpointEvery) {
+    scannedCount += 1
+    if (scannedCount < filter.checkpointEvery) {
       return responses
     }
-    looked = 0
+    scannedCount = 0
     return [...responses, toCheckpoint(record.position)]
   })
 }
 
-const subscribeToStream = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
+const subscribeToStream = async (node: ServerNode, writer: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
   const toResponse = (record: LogRecord) => toReadEvent(request.resolveLinks ? resolveLink(node.log, record) : { event: record })
-  const send = (record: LogRecord) => outlet.send(toResponse(record))
+  const send = (record: LogRecord) => writer.send(toResponse(record))
   const { next, index } =
-    request.from === 'end' ? { next: 0, index: node.log.records.length } : await catchUp(node, outlet, request, stream, send)
-  await streamLiveEvents(node, outlet, index, (record) => {
+    request.from === 'end' ? { next: 0, index: node.log.records.length } : await catchUp(node, writer, request, stream, send)
+  await streamLiveEvents(node, writer, index, (record) => {
     if (record.stream !== stream) {
       return []
     }
@@ -95,19 +95,19 @@ const subscribeToStream = async (node: ServerNode, outlet: ResponseWriter, reque
 /** Sends the existing events. Returns the next revision to send and the length of the log at that same moment. */
 const catchUp = async (
   node: ServerNode,
-  outlet: ResponseWriter,
+  writer: ResponseWriter,
   { from }: ReadRequest,
   stream: string,
   send: (record: LogRecord) => Promise<void>,
 ): Promise<{ readonly next: number; readonly index: number }> => {
   let next = typeof from === 'bigint' ? Number(from) + 1 : 0
-  while (!outlet.gone) {
+  while (!writer.gone) {
     const view = viewStream(node.log, stream)
     if (view.kind === 'deleted') {
       throw failures.streamDeleted(stream)
     }
     if (view.kind === 'missing') {
-      await delay(lookAgain, undefined, { signal: outlet.signal }).catch(() => undefined)
+      await delay(missingStreamPollMs, undefined, { signal: writer.signal }).catch(() => undefined)
       continue
     }
     next = Math.max(next, view.first)

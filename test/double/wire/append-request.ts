@@ -20,18 +20,18 @@ export const parseUuid = (uuid: UUID | undefined): string => {
   if (!structured) {
     return (uuid?.getString() ?? '').toLowerCase()
   }
-  const bits = (value: string) => BigInt.asUintN(64, BigInt(value)).toString(16).padStart(16, '0')
-  const digits = bits(structured.getMostSignificantBits()) + bits(structured.getLeastSignificantBits())
+  const toHex = (value: string) => BigInt.asUintN(64, BigInt(value)).toString(16).padStart(16, '0')
+  const digits = toHex(structured.getMostSignificantBits()) + toHex(structured.getLeastSignificantBits())
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
-interface Expecting {
+interface ExpectedStateOptions {
   hasNoStream(): boolean
   hasStreamExists(): boolean
   hasAny(): boolean
 }
 
-export const parseExpectedState = (options: Expecting, revision: string | undefined): ExpectedStreamState => {
+export const parseExpectedState = (options: ExpectedStateOptions, revision: string | undefined): ExpectedStreamState => {
   if (revision !== undefined) {
     return Number(revision)
   }
@@ -52,9 +52,9 @@ export const formatExpectedVersion = (expected: ExpectedStreamState): string => 
 type Message = AppendReq.ProposedMessage | BatchAppendReq.ProposedMessage
 
 export const parseProposedEvent = (message: Message): ProposedEvent => {
-  const about = message.getMetadataMap()
-  const type = about.get('type')
-  const contentType = about.get('content-type')
+  const systemMetadata = message.getMetadataMap()
+  const type = systemMetadata.get('type')
+  const contentType = systemMetadata.get('content-type')
   if (type === undefined || contentType === undefined) {
     throw failures.invalid("Required Metadata Property 'type' is missing")
   }

@@ -8,19 +8,19 @@ import { maxAppendSize } from './append-request.js'
 import { shared, status, streams } from './generated.js'
 import { withPosition, toIdentifier } from './to-wire.js'
 
-const failed = (code: number, name: string, details: Message): BatchAppendResp => {
-  const packed = new any.Any()
-  packed.pack(details.serializeBinary(), `event_store.client.${name}`)
+const createErrorResponse = (code: number, name: string, details: Message): BatchAppendResp => {
+  const packedDetails = new any.Any()
+  packedDetails.pack(details.serializeBinary(), `event_store.client.${name}`)
   const error = new status.Status()
   error.setCode(code)
   error.setMessage(name)
-  error.setDetails(packed)
+  error.setDetails(packedDetails)
   const response = new streams.BatchAppendResp()
   response.setError(error)
   return response
 }
 
-const wrong = (expected: ExpectedStreamState, actual: number): BatchAppendResp => {
+const createWrongVersionResponse = (expected: ExpectedStreamState, actual: number): BatchAppendResp => {
   const details = new shared.WrongExpectedVersion()
   if (expected === 'any') {
     details.setExpectedAny(new empty.Empty())
@@ -36,10 +36,10 @@ const wrong = (expected: ExpectedStreamState, actual: number): BatchAppendResp =
   } else {
     details.setCurrentStreamRevision(String(actual))
   }
-  return failed(6, 'WrongExpectedVersion', details)
+  return createErrorResponse(6, 'WrongExpectedVersion', details)
 }
 
-const succeeded = (revision: number, position: bigint): BatchAppendResp => {
+const createSuccessResponse = (revision: number, position: bigint): BatchAppendResp => {
   const success = new streams.BatchAppendResp.Success()
   if (revision < 0) {
     success.setNoStream(new empty.Empty())
@@ -58,29 +58,29 @@ const succeeded = (revision: number, position: bigint): BatchAppendResp => {
 
 /** Builds the responses for individual appends within a batch call. */
 export const batchResponses = {
-  of: (stream: string, expected: ExpectedStreamState, written: LogAppendResult): BatchAppendResp => {
-    if (written.kind === 'wrong') {
-      return wrong(expected, written.actual)
+  of: (stream: string, expected: ExpectedStreamState, result: LogAppendResult): BatchAppendResp => {
+    if (result.kind === 'wrong') {
+      return createWrongVersionResponse(expected, result.actual)
     }
-    if (written.kind === 'written') {
-      return succeeded(written.revision, written.position)
+    if (result.kind === 'written') {
+      return createSuccessResponse(result.revision, result.position)
     }
     const details = new shared.StreamDeleted()
     details.setStreamIdentifier(toIdentifier(stream))
-    return failed(5, 'StreamDeleted', details)
+    return createErrorResponse(5, 'StreamDeleted', details)
   },
   tooLarge: (): BatchAppendResp => {
     const details = new shared.MaximumAppendSizeExceeded()
     details.setMaxappendsize(maxAppendSize)
-    return failed(3, 'MaximumAppendSizeExceeded', details)
+    return createErrorResponse(3, 'MaximumAppendSizeExceeded', details)
   },
   badRequest: (message: string): BatchAppendResp => {
     const details = new shared.BadRequest()
     details.setMessage(message)
-    return failed(3, 'BadRequest', details)
+    return createErrorResponse(3, 'BadRequest', details)
   },
-  denied: (): BatchAppendResp => failed(7, 'AccessDenied', new shared.AccessDenied()),
-  late: (): BatchAppendResp => failed(4, 'Timeout', new shared.Timeout()),
+  denied: (): BatchAppendResp => createErrorResponse(7, 'AccessDenied', new shared.AccessDenied()),
+  late: (): BatchAppendResp => createErrorResponse(4, 'Timeout', new shared.Timeout()),
   /** A batch call reports this per append and stays open, whereas other calls end with gRPC status 14. */
   notReady: (): BatchAppendResp => {
     const details = new any.Any()

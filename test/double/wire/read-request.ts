@@ -34,8 +34,8 @@ export const parseRead = (request: ReadReq): ReadRequest => {
   }
   const stream = options.getStream()
   const all = options.getAll()
-  const place = stream ?? all
-  if (!place) {
+  const startOptions = stream ?? all
+  if (!startOptions) {
     throw failures.invalid('neither a stream nor $all')
   }
   const filter = options.getFilter()
@@ -44,11 +44,11 @@ export const parseRead = (request: ReadReq): ReadRequest => {
   if ((filter && stream) || (live && backwards)) {
     throw failures.invalid('The combination is invalid.')
   }
-  const at = stream?.hasRevision() ? BigInt(stream.getRevision()) : BigInt(all?.getPosition()?.getCommitPosition() ?? 0)
+  const startPosition = stream?.hasRevision() ? BigInt(stream.getRevision()) : BigInt(all?.getPosition()?.getCommitPosition() ?? 0)
   return {
     ...(stream && { stream: parseStreamName(stream.getStreamIdentifier()) }),
     backwards,
-    from: place.hasStart() ? 'start' : place.hasEnd() ? 'end' : at,
+    from: startOptions.hasStart() ? 'start' : startOptions.hasEnd() ? 'end' : startPosition,
     limit: live ? Infinity : Number(options.getCount()),
     live,
     resolveLinks: options.getResolveLinks(),
@@ -57,17 +57,17 @@ export const parseRead = (request: ReadReq): ReadRequest => {
 }
 
 const parseFilter = (filter: ReadReq.Options.FilterOptions): Filter => {
-  const byStream = filter.getStreamIdentifier()
-  const expression = byStream ?? filter.getEventType()
+  const streamExpression = filter.getStreamIdentifier()
+  const expression = streamExpression ?? filter.getEventType()
   if (!expression) {
     throw failures.invalid('a filter by nothing')
   }
   const window = filter.hasMax() ? filter.getMax() : readPageSize
   const pattern = expression.getRegex() ? new RegExp(expression.getRegex()) : undefined
   const prefixes = expression.getPrefixList()
-  const fits = (text: string) => (pattern ? pattern.test(text) : prefixes.some((prefix) => text.startsWith(prefix)))
+  const matchesExpression = (text: string) => (pattern ? pattern.test(text) : prefixes.some((prefix) => text.startsWith(prefix)))
   return {
-    matches: ({ stream, type }) => fits(byStream ? stream : type),
+    matches: ({ stream, type }) => matchesExpression(streamExpression ? stream : type),
     window,
     checkpointEvery: window * filter.getCheckpointintervalmultiplier(),
   }

@@ -20,30 +20,30 @@ export const toIdentifier = (name: string): StreamIdentifier => {
   return identifier
 }
 
-interface Positioned {
+interface MessageWithPosition {
   setCommitPosition(value: string): void
   setPreparePosition(value: string): void
 }
 
 /** Sets a message's commit and prepare positions. The double uses the same number for both. */
-export const withPosition = <T extends Positioned>(position: bigint, message: T): T => {
+export const withPosition = <T extends MessageWithPosition>(position: bigint, message: T): T => {
   message.setCommitPosition(String(position))
   message.setPreparePosition(String(position))
   return message
 }
 
 /** The server measures time in ticks of 100 nanoseconds. */
-const ticksAMillisecond = 10_000n
+const ticksPerMillisecond = 10_000n
 
 const toRecordedEvent = (record: LogRecord): InstanceType<typeof ReadEvent.RecordedEvent> => {
   const event = withPosition(record.position, new ReadEvent.RecordedEvent())
   event.setId(toUuid(record.id))
   event.setStreamIdentifier(toIdentifier(record.stream))
   event.setStreamRevision(isTombstone(record) ? String(tombstoneRevision) : String(record.revision))
-  const about = event.getMetadataMap()
-  about.set('type', record.type)
-  about.set('created', String(BigInt(record.created) * ticksAMillisecond))
-  about.set('content-type', record.isJson ? 'application/json' : 'application/octet-stream')
+  const systemMetadata = event.getMetadataMap()
+  systemMetadata.set('type', record.type)
+  systemMetadata.set('created', String(BigInt(record.created) * ticksPerMillisecond))
+  systemMetadata.set('content-type', record.isJson ? 'application/json' : 'application/octet-stream')
   event.setData(record.data)
   event.setCustomMetadata(record.metadata)
   return event

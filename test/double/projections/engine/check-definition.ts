@@ -20,17 +20,17 @@ export interface HandledEvents {
  *   read exactly one category
  */
 export const checkDefinition = (definition: ProjectionDefinition): HandledEvents => {
-  const { source, any, handlers } = define(definition)
+  const { source, any, handlers } = compileQuery(definition)
   if (source.kind === 'categories' && source.names.length === 1) {
     return { category: source.names[0]!, types: any ? undefined : new Set(handlers.keys()) }
   }
   throw new ProjectionFault(`projection ${definition.name}: a deployed one must read from one category`)
 }
 
-const define = (definition: ProjectionDefinition): Query => {
+const compileQuery = (definition: ProjectionDefinition): Query => {
   try {
     return createInterpreter({ definition, load: () => undefined, log: () => undefined }).query
-  } catch (thrown) {
-    throw new ProjectionFault(`projection ${definition.name}: ${thrown instanceof ProjectionFault ? thrown.message : messageOf(thrown)}`)
+  } catch (error) {
+    throw new ProjectionFault(`projection ${definition.name}: ${error instanceof ProjectionFault ? error.message : messageOf(error)}`)
   }
 }

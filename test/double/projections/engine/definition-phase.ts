@@ -15,7 +15,7 @@ type Step =
 type Chain = Record<string, (...args: unknown[]) => unknown>
 
 /** The methods that EventStoreDB allows after each step of a definition chain. */
-const following: Record<Step, readonly string[]> = {
+const methodsAfterStep: Record<Step, readonly string[]> = {
   fromAll: ['when', 'partitionBy', 'outputState', 'foreachStream'],
   fromCategory: ['when', 'partitionBy', 'outputState', 'foreachStream'],
   fromStream: ['when', 'partitionBy', 'outputState'],
@@ -46,30 +46,30 @@ export const createDefinitionPhase = (): DefinitionPhase => {
   const transforms: Transform[] = []
   let source: QuerySource | undefined
   let partitioning: Query['partitioning'] = { kind: 'none' }
-  let defined = false
+  let hasHandlers = false
   let outputState = false
 
-  const from = (step: Step, next: QuerySource): Chain => {
+  const setSource = (step: Step, newSource: QuerySource): Chain => {
     if (source) {
       throw new ProjectionFault('a projection has one source; from… was called twice')
     }
-    source = next
-    return chain(step)
+    source = newSource
+    return createChain(step)
   }
   const addTransform = (kind: Transform['kind'], step: Step, call: unknown): Chain => {
     transforms.push({ kind, call: asFunction(step, call) })
     outputState = true
-    return chain(step)
+    return createChain(step)
   }
 
-  const calls: Chain = {
+  const chainMethods: Chain = {
     foreachStream: () => {
       partitioning = { kind: 'stream' }
-      return chain('foreachStream')
+      return createChain('foreachStream')
     },
     partitionBy: (call) => {
       partitioning = { kind: 'custom', call: asFunction('partitionBy', call) }
-      return chain('partitionBy')
+      return createChain('partitionBy')
     },
     when: (handlers) => {
       if (typeof handlers !== 'object' || handlers === null) {
@@ -78,12 +78,12 @@ export const createDefinitionPhase = (): DefinitionPhase => {
       for (const [name, handler] of Object.entries(handlers)) {
         table.add(name, asFunction(`when: ${name}`, handler))
       }
-      defined = true
-      return chain('when')
+      hasHandlers = true
+      return createChain('when')
     },
     outputState: () => {
       outputState = true
-      return chain('outputState')
+      return createChain('outputState')
     },
     transformBy: (call) => addTransform('transform', 'transformBy', call),
     filterBy: (call) => addTransform('filter', 'filterBy', call),
@@ -91,32 +91,32 @@ export const createDefinitionPhase = (): DefinitionPhase => {
       throw new ProjectionFault('outputTo() is not supported by this engine: results go to $projections-{name}-result')
     },
   }
-  const chain = (step: Step): Chain => Object.fromEntries(following[step].map((name) => [name, calls[name]!]))
+  const createChain = (step: Step): Chain => Object.fromEntries(methodsAfterStep[step].map((name) => [name, chainMethods[name]!]))
 
   const globals: Chain = {
-    fromAll: () => from('fromAll', { kind: 'all' }),
-    fromStream: (name) => from('fromStream', { kind: 'streams', names: streamNames([name]) }),
-    fromStreams: (...names) => from('fromStream', { kind: 'streams', names: streamNames(listOf(names)) }),
+    fromAll: () => setSource('fromAll', { kind: 'all' }),
+    fromStream: (name) => setSource('fromStream', { kind: 'streams', names: parseStreamNames([name]) }),
+    fromStreams: (...names) => setSource('fromStream', { kind: 'streams', names: parseStreamNames(flattenNames(names)) }),
     fromCategory: (...names) => fromCategories(names),
     fromCategories: (...names) => fromCategories(names),
-    options: (options) => refuseOptions(options),
+    options: (options) => rejectUnsupportedOptions(options),
     on_event: (...args) => {
       const [name, handler] = args
       if (args.length !== 2 || typeof name !== 'string') {
         throw new ProjectionFault('on_event() takes an event type and a handler')
       }
       table.add(name, asFunction('on_event', handler))
-      defined = true
+      hasHandlers = true
     },
     on_any: (handler) => {
       table.add('$any', asFunction('on_any', handler))
-      defined = true
+      hasHandlers = true
     },
   }
   const fromCategories = (names: unknown[]): Chain => {
-    const categories = nonEmpty('fromCategory', listOf(names))
+    const categories = requireNames('fromCategory', flattenNames(names))
     // EventStoreDB treats multiple categories as multiple streams, so foreachStream is unavailable.
-    return from(categories.length > 1 ? 'fromStream' : 'fromCategory', { kind: 'categories', names: categories })
+    return setSource(categories.length > 1 ? 'fromStream' : 'fromCategory', { kind: 'categories', names: categories })
   }
 
   return {
@@ -125,7 +125,7 @@ export const createDefinitionPhase = (): DefinitionPhase => {
       if (!source) {
         throw new ProjectionFault('the text names no source: it must call fromAll, fromCategory, fromStream or fromStreams')
       }
-      if (!defined) {
+      if (!hasHandlers) {
         throw new ProjectionFault('a projection without when() is not supported by this engine')
       }
       return { source, partitioning, outputState, transforms, ...table.finish(partitioning.kind === 'stream') }
@@ -133,33 +133,33 @@ export const createDefinitionPhase = (): DefinitionPhase => {
   }
 }
 
-const asFunction = (where: string, value: unknown): ProjectionFunction => {
+const asFunction = (functionName: string, value: unknown): ProjectionFunction => {
   if (typeof value !== 'function') {
-    throw new ProjectionFault(`${where}: a function was expected`)
+    throw new ProjectionFault(`${functionName}: a function was expected`)
   }
   return value as ProjectionFunction
 }
 
-const listOf = (names: unknown[]): unknown[] => (names.length === 1 && Array.isArray(names[0]) ? (names[0] as unknown[]) : names)
+const flattenNames = (names: unknown[]): unknown[] => (names.length === 1 && Array.isArray(names[0]) ? (names[0] as unknown[]) : names)
 
-const nonEmpty = (where: string, names: unknown[]): string[] => {
+const requireNames = (functionName: string, names: unknown[]): string[] => {
   if (names.length === 0 || names.some((name) => typeof name !== 'string' || name.trim() === '')) {
-    throw new ProjectionFault(`${where}() takes one or more names`)
+    throw new ProjectionFault(`${functionName}() takes one or more names`)
   }
   return names as string[]
 }
 
-const streamNames = (names: unknown[]): string[] => {
-  const streams = nonEmpty('fromStream', names)
-  const system = streams.find((name) => name.startsWith('$'))
-  if (system !== undefined) {
-    throw new ProjectionFault(`this engine has no system streams: ${system}`)
+const parseStreamNames = (names: unknown[]): string[] => {
+  const streams = requireNames('fromStream', names)
+  const systemStream = streams.find((name) => name.startsWith('$'))
+  if (systemStream !== undefined) {
+    throw new ProjectionFault(`this engine has no system streams: ${systemStream}`)
   }
   return streams
 }
 
 /** EventStoreDB's options and their defaults, which are the only accepted values. Names are lowercase, because the server ignores case. */
-const inert: Record<string, unknown> = {
+const defaultOptions: Record<string, unknown> = {
   $includelinks: false,
   reorderevents: false,
   bistate: false,
@@ -167,16 +167,16 @@ const inert: Record<string, unknown> = {
   resultstreamname: null,
 }
 
-const refuseOptions = (options: unknown): void => {
+const rejectUnsupportedOptions = (options: unknown): void => {
   if (typeof options !== 'object' || options === null) {
     return
   }
   for (const [name, value] of Object.entries(options)) {
     const key = name.toLowerCase()
-    if (!Object.hasOwn(inert, key)) {
+    if (!Object.hasOwn(defaultOptions, key)) {
       throw new ProjectionFault(`Unrecognized option: ${name}`)
     }
-    if (value !== inert[key]) {
+    if (value !== defaultOptions[key]) {
       throw new ProjectionFault(`option ${name} is not supported by this engine`)
     }
   }

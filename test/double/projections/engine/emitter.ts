@@ -13,13 +13,13 @@ export interface Emission {
 
 /** Creates the globals that handlers call, such as `emit`. Emitted events are buffered until `take()` is called. */
 export const createEmitter = (emits: boolean, log: (message: string) => void) => {
-  let collected: Emission[] = []
+  let buffer: Emission[] = []
 
-  const put = (stream: unknown, type: string, data: string, metadata: Emission['metadata']): void => {
+  const bufferEmission = (stream: unknown, type: string, data: string, metadata: Emission['metadata']): void => {
     if (!emits) {
       throw new ProjectionFault('the projection emits, but is not allowed to (emits: false)')
     }
-    collected.push({ stream: text('stream', stream), type, data, metadata })
+    buffer.push({ stream: requireString('stream', stream), type, data, metadata })
   }
 
   const globals: Record<string, (...args: unknown[]) => void> = {
@@ -29,63 +29,63 @@ export const createEmitter = (emits: boolean, log: (message: string) => void) =>
       }
       const [stream, type, body, metadata] = args
       // EventStoreDB ignores the metadata if there are more than four arguments.
-      const extra = args.length === 4 ? metadataOf(metadata) : {}
-      put(stream, text('event type', type), toJson('emitted body', objectOf('emitted body', body)), extra)
+      const extraMetadata = args.length === 4 ? parseMetadata(metadata) : {}
+      bufferEmission(stream, requireString('event type', type), toJson('emitted body', requireObject('emitted body', body)), extraMetadata)
     },
     linkTo: (...args) => {
       if (args.length !== 2 && args.length !== 3) {
         throw new ProjectionFault('linkTo() takes stream, event and perhaps metadata')
       }
-      const { sequenceNumber, streamId } = objectOf('event', args[1]) as { sequenceNumber?: unknown; streamId?: unknown }
+      const { sequenceNumber, streamId } = requireObject('event', args[1]) as { sequenceNumber?: unknown; streamId?: unknown }
       if (typeof sequenceNumber !== 'number' || typeof streamId !== 'string') {
         throw new ProjectionFault(`Invalid link to event ${String(sequenceNumber)}@${String(streamId)}`)
       }
-      put(args[0], '$>', JSON.stringify(`${sequenceNumber}@${streamId}`), args.length === 3 ? metadataOf(args[2]) : {})
+      bufferEmission(args[0], '$>', JSON.stringify(`${sequenceNumber}@${streamId}`), args.length === 3 ? parseMetadata(args[2]) : {})
     },
     linkStreamTo: (...args) => {
       if (args.length !== 2) {
         throw new ProjectionFault('linkStreamTo() takes two arguments; EventStoreDB throws on a third')
       }
-      put(args[0], '$@', JSON.stringify(text('linked stream', args[1])), {})
+      bufferEmission(args[0], '$@', JSON.stringify(requireString('linked stream', args[1])), {})
     },
     copyTo: () => undefined,
     log: (...args) => {
       if (args.length > 0) {
-        log(args.map((part) => (typeof part === 'object' && part !== null ? describe(part) : String(part))).join(' ,'))
+        log(args.map((arg) => (typeof arg === 'object' && arg !== null ? stringifyForLog(arg) : String(arg))).join(' ,'))
       }
     },
   }
 
   const take = (): Emission[] => {
-    const taken = collected
-    collected = []
-    return taken
+    const emissions = buffer
+    buffer = []
+    return emissions
   }
 
   return { globals, take }
 }
 
-const text = (what: string, value: unknown): string => {
+const requireString = (label: string, value: unknown): string => {
   if (typeof value !== 'string' || value.trim() === '') {
-    throw new ProjectionFault(`${what}: a text that is not blank was expected`)
+    throw new ProjectionFault(`${label}: a text that is not blank was expected`)
   }
   return value
 }
 
-const objectOf = (what: string, value: unknown): object => {
+const requireObject = (label: string, value: unknown): object => {
   if (typeof value !== 'object' || value === null) {
-    throw new ProjectionFault(`${what}: object expected`)
+    throw new ProjectionFault(`${label}: object expected`)
   }
   return value
 }
 
-const metadataOf = (value: unknown): Emission['metadata'] =>
-  JSON.parse(toJson('emitted metadata', objectOf('metadata', value))) as Emission['metadata']
+const parseMetadata = (value: unknown): Emission['metadata'] =>
+  JSON.parse(toJson('emitted metadata', requireObject('metadata', value))) as Emission['metadata']
 
-const describe = (value: object): string => {
+const stringifyForLog = (value: object): string => {
   try {
     return JSON.stringify(value)
-  } catch (thrown) {
-    return messageOf(thrown)
+  } catch (error) {
+    return messageOf(error)
   }
 }

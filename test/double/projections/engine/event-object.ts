@@ -35,16 +35,16 @@ export const createEventObject = (event: RecordedEvent, category: string | null,
     },
   }
   for (const name of ['created', 'linkMetadataRaw', 'linkMetadata']) {
-    Object.defineProperty(object, name, { get: () => absent(name) })
+    Object.defineProperty(object, name, { get: () => throwUnsupportedProperty(name) })
   }
   return Object.freeze(object)
 }
 
-const absent = (name: string): never => {
+const throwUnsupportedProperty = (name: string): never => {
   throw new ProjectionFault(`event.${name} is not known to this engine`)
 }
 
-const lazy = <T>(make: () => T): (() => T) => {
-  let made: { value: T } | undefined
-  return () => (made ??= { value: make() }).value
+const lazy = <T>(compute: () => T): (() => T) => {
+  let cached: { value: T } | undefined
+  return () => (cached ??= { value: compute() }).value
 }

@@ -9,7 +9,7 @@ export const createHandlerTable = () => {
   const created: ProjectionFunction[] = []
   let any: ProjectionFunction | undefined
   let init: ProjectionFunction | undefined
-  let deleted = false
+  let hasDeletedHandler = false
 
   const add = (name: string, handler: ProjectionFunction): void => {
     switch (name) {
@@ -23,7 +23,7 @@ export const createHandlerTable = () => {
         created.push(handler)
         return
       case '$deleted':
-        deleted = true
+        hasDeletedHandler = true
         return
       case '$initShared':
         throw new ProjectionFault('$initShared (shared state) is not supported by this engine')
@@ -45,7 +45,7 @@ export const createHandlerTable = () => {
       throw new ProjectionFault('$any cannot stand beside named handlers')
     }
     // Stream deletions never reach this engine, so a valid $deleted handler is accepted but never called.
-    if (deleted && !foreachStream) {
+    if (hasDeletedHandler && !foreachStream) {
       throw new ProjectionFault('$deleted needs foreachStream()')
     }
     return { handlers, any, init, created }

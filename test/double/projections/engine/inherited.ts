@@ -1,9 +1,9 @@
 import type { JsonObject } from '#store'
 
 /** Returns the metadata that an emitted event inherits from its cause: `$correlationId` as a string, if the cause has one. */
-export const inheritedFrom = ({ $correlationId: given }: JsonObject): JsonObject => {
-  if (given === undefined || given === null || given === '') {
+export const inheritedFrom = ({ $correlationId: correlationId }: JsonObject): JsonObject => {
+  if (correlationId === undefined || correlationId === null || correlationId === '') {
     return {}
   }
-  return { $correlationId: typeof given === 'string' ? given : JSON.stringify(given, null, 2) }
+  return { $correlationId: typeof correlationId === 'string' ? correlationId : JSON.stringify(correlationId, null, 2) }
 }

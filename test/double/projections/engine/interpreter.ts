@@ -55,12 +55,12 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
   const emitter = createEmitter(definition.emits, log)
   const { realm, query } = compile(definition, emitter.globals)
 
-  const hot = new LRUCache<string, PartitionState>({ max: hotPartitions })
-  let dirty = new Map<string, PartitionState>()
+  const partitionCache = new LRUCache<string, PartitionState>({ max: hotPartitions })
+  let dirtyPartitions = new Map<string, PartitionState>()
   /** The live state object of the current partition. State makes a round trip through JSON only when the partition changes. */
   let current: { partition: string; state: unknown } | undefined
 
-  const partitionOf = (event: RecordedEvent, category: string | null): string | null => {
+  const getPartition = (event: RecordedEvent, category: string | null): string | null => {
     const { partitioning } = query
     if (partitioning.kind === 'none') {
       return ''
@@ -71,16 +71,17 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
     return partitionName(partitioning.call(createEventObject(event, category, '', realm.parse)))
   }
 
-  const stored = (partition: string): PartitionState | undefined => dirty.get(partition) ?? hot.get(partition) ?? load(partition)
+  const getStoredState = (partition: string): PartitionState | undefined =>
+    dirtyPartitions.get(partition) ?? partitionCache.get(partition) ?? load(partition)
 
   /** Switches `current` to the event's partition, and returns any events emitted while creating the partition. */
-  const enter = (partition: string, event: RecordedEvent): ResultEmission[] => {
+  const switchPartition = (partition: string, event: RecordedEvent): ResultEmission[] => {
     if (current?.partition === partition) {
       return []
     }
-    const known = stored(partition)
-    if (known && known.state !== null) {
-      current = { partition, state: realm.parse(known.state) }
+    const storedState = getStoredState(partition)
+    if (storedState && storedState.state !== null) {
+      current = { partition, state: realm.parse(storedState.state) }
       return []
     }
     const state = query.init ? query.init() : realm.parse('{}')
@@ -89,65 +90,65 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
       throw new ProjectionFault('$init must not emit; $created may')
     }
     current = { partition, state }
-    for (const created of query.created) {
-      created(state, createEventObject(event, '', partition, realm.parse))
+    for (const createdHandler of query.created) {
+      createdHandler(state, createEventObject(event, '', partition, realm.parse))
     }
-    const announced = !known && partition !== '' && query.outputState ? [partitionEmission(definition.name, partition)] : []
-    return [...announced, ...emitter.take()]
+    const partitionEmissions = !storedState && partition !== '' && query.outputState ? [partitionEmission(definition.name, partition)] : []
+    return [...partitionEmissions, ...emitter.take()]
   }
 
-  const handle = (event: RecordedEvent): ResultEmission[] => {
+  const handleEvent = (event: RecordedEvent): ResultEmission[] => {
     const category = query.source.kind === 'categories' && query.source.names.length === 1 ? query.source.names[0]! : null
-    const partition = partitionOf(event, category)
+    const partition = getPartition(event, category)
     if (partition === null) {
       return []
     }
-    const emissions = enter(partition, event)
+    const emissions = switchPartition(partition, event)
     const handler = query.handlers.get(event.type) ?? query.any!
-    const returned = handler(current!.state, createEventObject(event, category, partition, realm.parse))
-    if (returned !== undefined) {
-      current!.state = returned
+    const returnedState = handler(current!.state, createEventObject(event, category, partition, realm.parse))
+    if (returnedState !== undefined) {
+      current!.state = returnedState
     }
     emissions.push(...emitter.take())
 
-    const before = stored(partition)
+    const before = getStoredState(partition)
     const state = stateToJson(current!.state)
     const result = query.outputState ? resultOf(query, current!.state) : null
     if (result !== (before?.result ?? null)) {
       emissions.push(...resultEmissions(definition.name, partition, result))
     }
     if (!before || before.state !== state || before.result !== result) {
-      dirty.set(partition, { state, result })
-      hot.set(partition, { state, result })
+      dirtyPartitions.set(partition, { state, result })
+      partitionCache.set(partition, { state, result })
     }
     return emissions
   }
 
   const process: Interpreter['process'] = (events, limit = { cpuMs: handlerLimitMs, wallMs: handlerLimitMs }) => {
-    const wanted = events.filter((event) => handlesEvent(query, event.stream, event.type))
+    const matchingEvents = events.filter((event) => handlesEvent(query, event.stream, event.type))
     const emitted: { cause: RecordedEvent; emissions: ResultEmission[] }[] = []
     let cause: RecordedEvent | undefined
     const run = (): void => {
-      for (cause of wanted) {
-        const emissions = handle(cause)
+      for (cause of matchingEvents) {
+        const emissions = handleEvent(cause)
         if (emissions.length > 0) {
           emitted.push({ cause, emissions })
         }
       }
     }
     try {
-      if (wanted.length > 0) {
+      if (matchingEvents.length > 0) {
         realm.run(run, limit)
       }
-    } catch (thrown) {
-      if (thrown instanceof RealmTimeout && (thrown.stalled || wanted.length > 1)) {
-        throw thrown
+    } catch (error) {
+      if (error instanceof RealmTimeout && (error.stalled || matchingEvents.length > 1)) {
+        throw error
       }
-      throw new ProjectionFault(`${messageOf(thrown)} (event ${cause?.revision}@${cause?.stream}, ${cause?.type})`)
+      throw new ProjectionFault(`${messageOf(error)} (event ${cause?.revision}@${cause?.stream}, ${cause?.type})`)
     }
-    const partitions = dirty
-    dirty = new Map()
-    return { handled: wanted.length, emitted, partitions }
+    const partitions = dirtyPartitions
+    dirtyPartitions = new Map()
+    return { handled: matchingEvents.length, emitted, partitions }
   }
 
   return { query, process }
@@ -167,7 +168,7 @@ const compile = (definition: ProjectionDefinition, runGlobals: Record<string, un
       Object.assign(realm.globals, runGlobals)
       return { realm, query }
     })
-  } catch (thrown) {
-    throw thrown instanceof RealmTimeout ? new ProjectionFault(`the script ${thrown.message} to compile`) : thrown
+  } catch (error) {
+    throw error instanceof RealmTimeout ? new ProjectionFault(`the script ${error.message} to compile`) : error
   }
 }

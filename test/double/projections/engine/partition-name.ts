@@ -4,18 +4,18 @@ import { ProjectionFault } from './fault.js'
  * Converts the result of `partitionBy` to a partition name. Anything but a string or number returns `null`, which skips the event.
  * @throws ProjectionFault for an empty string, as EventStoreDB does
  */
-export const partitionName = (given: unknown): string | null => {
-  if (typeof given === 'number') {
-    return numberText(given)
+export const partitionName = (value: unknown): string | null => {
+  if (typeof value === 'number') {
+    return formatNumber(value)
   }
-  if (given === '') {
+  if (value === '') {
     throw new ProjectionFault('partitionBy() gave an empty text')
   }
-  return typeof given === 'string' ? given : null
+  return typeof value === 'string' ? value : null
 }
 
 /** Formats a number as .NET does in EventStoreDB, such as 1E+17 or 1E-05. */
-const numberText = (number: number): string => {
+const formatNumber = (number: number): string => {
   if (Object.is(number, -0)) {
     return '-0'
   }

@@ -3,30 +3,33 @@ import { handlerLimitMs, type BatchOutcome, type Interpreter } from './interpret
 import { retryWhileStalled, RealmTimeout } from './realm.js'
 
 /**
- * Processes batches of events, and passes each outcome to `keep` before starting the next batch.
+ * Processes batches of events, and passes each outcome to `persist` before starting the next batch.
  *
  * Setting a timeout is expensive, so the limit for one handler is applied to the whole batch. If the batch exceeds it, the
- * events are rerun one at a time to find out whether a single handler did.
+ * events are rerun one at a time to find out whether a single handler exceeded the limit.
  *
- * @param begin creates an interpreter that resumes from the persisted state
- * @param keep persists an outcome atomically. Its errors propagate to the caller, which must then create a new processor.
+ * @param startInterpreter creates an interpreter that resumes from the persisted state
+ * @param persist persists an outcome atomically. Its errors propagate to the caller, which must then create a new processor.
  */
-export const createProcessor = (begin: () => Interpreter, keep: (events: readonly RecordedEvent[], outcome: BatchOutcome) => void) => {
-  let interpreter = begin()
+export const createProcessor = (
+  startInterpreter: () => Interpreter,
+  persist: (events: readonly RecordedEvent[], outcome: BatchOutcome) => void,
+) => {
+  let interpreter = startInterpreter()
 
-  const oneByOne = (events: readonly RecordedEvent[]): void => {
-    let spent = true
+  const processIndividually = (events: readonly RecordedEvent[]): void => {
+    let needsNewInterpreter = true
     for (const event of events) {
       const outcome = retryWhileStalled(handlerLimitMs, (limit) => {
-        if (spent) {
-          interpreter = begin()
+        if (needsNewInterpreter) {
+          interpreter = startInterpreter()
         }
-        spent = true
-        const processed = interpreter.process([event], limit)
-        spent = false
-        return processed
+        needsNewInterpreter = true
+        const eventOutcome = interpreter.process([event], limit)
+        needsNewInterpreter = false
+        return eventOutcome
       })
-      keep([event], outcome)
+      persist([event], outcome)
     }
   }
 
@@ -36,14 +39,14 @@ export const createProcessor = (begin: () => Interpreter, keep: (events: readonl
       let outcome: BatchOutcome
       try {
         outcome = interpreter.process(events)
-      } catch (thrown) {
-        if (!(thrown instanceof RealmTimeout)) {
-          throw thrown
+      } catch (error) {
+        if (!(error instanceof RealmTimeout)) {
+          throw error
         }
-        oneByOne(events)
+        processIndividually(events)
         return
       }
-      keep(events, outcome)
+      persist(events, outcome)
     },
   }
 }

@@ -30,9 +30,9 @@ export class RealmTimeout extends Error {
   /** True if the time was mostly spent waiting for a busy CPU, which is not the projection's fault. */
   readonly stalled: boolean
 
-  constructor({ cpuMs }: ExecutionLimit, workedMs: number) {
+  constructor({ cpuMs }: ExecutionLimit, usedCpuMs: number) {
     super(`took more than ${cpuMs} ms`)
-    this.stalled = workedMs < cpuMs * 0.8
+    this.stalled = usedCpuMs < cpuMs * 0.8
   }
 }
 
@@ -41,9 +41,9 @@ export const retryWhileStalled = <T>(cpuMs: number, attempt: (limit: ExecutionLi
   for (let wallMs = cpuMs; ; wallMs *= 2) {
     try {
       return attempt({ cpuMs, wallMs })
-    } catch (thrown) {
-      if (!(thrown instanceof RealmTimeout && thrown.stalled)) {
-        throw thrown
+    } catch (error) {
+      if (!(error instanceof RealmTimeout && error.stalled)) {
+        throw error
       }
     }
   }
@@ -53,12 +53,12 @@ const hook = Symbol.for('room-ledger.projection.step')
 const callHook = new vm.Script("globalThis[Symbol.for('room-ledger.projection.step')]()")
 
 /** Globals that EventStoreDB's embedded JavaScript engine does not provide. */
-const unknownToProjections = ['console', 'WebAssembly', 'SharedArrayBuffer', 'Atomics']
+const unavailableGlobals = ['console', 'WebAssembly', 'SharedArrayBuffer', 'Atomics']
 
 export const createRealm = (): Realm => {
   const context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } })
   const globals = vm.runInContext('globalThis', context) as Record<string | symbol, unknown>
-  for (const name of unknownToProjections) {
+  for (const name of unavailableGlobals) {
     delete globals[name]
   }
   const parse = vm.runInContext('JSON.parse', context) as Realm['parse']
@@ -69,15 +69,15 @@ export const createRealm = (): Realm => {
     runScript: (source, filename, limit) => {
       try {
         const script = new vm.Script(source, { filename })
-        within(limit, () => script.runInContext(context, { timeout: limit.wallMs }))
-      } catch (thrown) {
-        throw thrown instanceof RealmTimeout ? thrown : new ProjectionFault(messageOf(thrown))
+        runWithinLimit(limit, () => script.runInContext(context, { timeout: limit.wallMs }))
+      } catch (error) {
+        throw error instanceof RealmTimeout ? error : new ProjectionFault(messageOf(error))
       }
     },
     run: (step, limit) => {
       globals[hook] = step
       try {
-        within(limit, () => callHook.runInContext(context, { timeout: limit.wallMs }))
+        runWithinLimit(limit, () => callHook.runInContext(context, { timeout: limit.wallMs }))
       } finally {
         delete globals[hook]
       }
@@ -85,17 +85,17 @@ export const createRealm = (): Realm => {
   }
 }
 
-const within = (limit: ExecutionLimit, run: () => void): void => {
+const runWithinLimit = (limit: ExecutionLimit, run: () => void): void => {
   const before = process.threadCpuUsage()
   try {
     run()
-  } catch (thrown) {
-    if (!isTimeout(thrown)) {
-      throw thrown
+  } catch (error) {
+    if (!isTimeout(error)) {
+      throw error
     }
     const { user, system } = process.threadCpuUsage(before)
     throw new RealmTimeout(limit, (user + system) / 1000)
   }
 }
 
-const isTimeout = (thrown: unknown): boolean => (thrown as { code?: unknown } | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
+const isTimeout = (error: unknown): boolean => (error as { code?: unknown } | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'

@@ -27,10 +27,12 @@ export const resultOf = (query: Query, state: unknown): string | null => {
 
 /** Returns the events to emit when a result changes, using EventStoreDB's stream names and event types. */
 export const resultEmissions = (name: string, partition: string, result: string | null): ResultEmission[] => {
-  const all = `$projections-${name}-result`
-  const stream = partition === '' ? all : `$projections-${name}-${partition}-result`
-  const written: ResultEmission = { stream, type: result === null ? 'ResultRemoved' : 'Result', data: result ?? '""', metadata: {} }
-  return partition === '' ? [written] : [written, { stream: all, type: '$>', data: '', metadata: {}, linkToLast: stream }]
+  const sharedResultStream = `$projections-${name}-result`
+  const stream = partition === '' ? sharedResultStream : `$projections-${name}-${partition}-result`
+  const resultEmission: ResultEmission = { stream, type: result === null ? 'ResultRemoved' : 'Result', data: result ?? '""', metadata: {} }
+  return partition === ''
+    ? [resultEmission]
+    : [resultEmission, { stream: sharedResultStream, type: '$>', data: '', metadata: {}, linkToLast: stream }]
 }
 
 /** Returns the event that is emitted once, when a partition is first seen. */

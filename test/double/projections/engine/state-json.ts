@@ -7,34 +7,34 @@ import { ProjectionFault } from './fault.js'
  * Functions and symbols also cause a fault here, because they cannot be restored from JSON. EventStoreDB faults on symbols too,
  * but serializes a function as its length and name.
  */
-export const toJson = (what: string, value: unknown): string => {
-  const refuse = (found: string, key: string): never => {
-    throw new ProjectionFault(`${what} holds ${found}${key === '' ? '' : ` at ${key}`}`)
+export const toJson = (label: string, value: unknown): string => {
+  const throwUnserializable = (description: string, key: string): never => {
+    throw new ProjectionFault(`${label} holds ${description}${key === '' ? '' : ` at ${key}`}`)
   }
-  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, part: unknown) {
+  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, property: unknown) {
     if (!key.isWellFormed()) {
-      refuse('half a surrogate pair', key)
+      throwUnserializable('half a surrogate pair', key)
     }
-    switch (typeof part) {
+    switch (typeof property) {
       case 'number':
-        if (!Number.isFinite(part)) {
-          refuse(String(part), key)
+        if (!Number.isFinite(property)) {
+          throwUnserializable(String(property), key)
         }
-        return part === 0 && Object.is(part, -0) ? minusZero : part
+        return property === 0 && Object.is(property, -0) ? minusZero : property
       case 'string':
         if (typeof this[key] === 'string') {
-          return part.toWellFormed()
+          return property.toWellFormed()
         }
         break
       case 'bigint':
-        return part.toString()
+        return property.toString()
       case 'function':
       case 'symbol':
-        refuse(`a ${typeof part}`, key)
+        throwUnserializable(`a ${typeof property}`, key)
     }
     // Use the original value, from before `toJSON` was applied.
-    const own = this[key]
-    return typeof own === 'object' && own !== null && isSpecial(own) ? ownProperties(own) : part
+    const original = this[key]
+    return typeof original === 'object' && original !== null && isSpecial(original) ? copyOwnProperties(original) : property
   })
 }
 
@@ -52,9 +52,9 @@ const isSpecial = (value: object): boolean => {
 }
 
 /** Copies an object's own properties, including non-enumerable ones such as an error's message. Omits the engine-specific stack. */
-const ownProperties = (value: object): object => {
+const copyOwnProperties = (value: object): object => {
   const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([name]) => name !== 'stack')
-  return Object.fromEntries(descriptors.map(([name, { value: own }]) => [name, own as unknown]))
+  return Object.fromEntries(descriptors.map(([name, { value: propertyValue }]) => [name, propertyValue as unknown]))
 }
 
 /** Serializes a state. Returns `null` for a null state, which EventStoreDB does not store. */

@@ -46,12 +46,12 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
   })
 
   it('treats on_event() and on_any() as equivalent to when()', () => {
-    const named = project(`fromAll(); on_event('Happened', function (s) { s.n = (s.n || 0) + 1 })`)
-    named.feed({}, { type: 'Other' })
-    expect(named.stateOf()).toEqual({ n: 1 })
-    const any = project(`fromAll(); on_any(function (s) { s.n = (s.n || 0) + 1 })`)
-    any.feed({}, { type: 'Other' })
-    expect(any.stateOf()).toEqual({ n: 2 })
+    const onEventRun = project(`fromAll(); on_event('Happened', function (s) { s.n = (s.n || 0) + 1 })`)
+    onEventRun.feed({}, { type: 'Other' })
+    expect(onEventRun.stateOf()).toEqual({ n: 1 })
+    const onAnyRun = project(`fromAll(); on_any(function (s) { s.n = (s.n || 0) + 1 })`)
+    onAnyRun.feed({}, { type: 'Other' })
+    expect(onAnyRun.stateOf()).toEqual({ n: 2 })
   })
 
   it('rejects $any combined with named handlers, in either order', () => {
@@ -84,7 +84,7 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
     expect(() => project(`throw new Error('no luck')`)).toThrow('no luck')
   })
 
-  it('limits the definition phase to 500 ms', () => {
+  it('aborts a definition phase that runs longer than 500 ms', () => {
     expect(() => project('while (true) {}')).toThrow(/500 ms/)
   })
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { project } from './run.js'
 
-const counting = '.when({ $any: function (s, e) { s.seen = (s.seen || []).concat(e.eventType) } })'
+const recordEventTypes = '.when({ $any: function (s, e) { s.seen = (s.seen || []).concat(e.eventType) } })'
 
 describe('EventStoreDB compatibility: the event source of a projection', () => {
   it('matches the fromCategory argument exactly against the stream name up to the first dash', () => {
-    const run = project(`fromCategory('room')${counting}`)
+    const run = project(`fromCategory('room')${recordEventTypes}`)
     run.feed(
       { stream: 'room-a-b', type: 'A' },
       { stream: 'rooms-a', type: 'B' },
@@ -16,24 +16,24 @@ describe('EventStoreDB compatibility: the event source of a projection', () => {
   })
 
   it('delivers only events from the streams passed to fromStream() or fromStreams()', () => {
-    const one = project(`fromStream('room-a')${counting}`)
-    one.feed({ stream: 'room-a', type: 'A' }, { stream: 'room-ab', type: 'B' })
-    expect(one.stateOf()).toEqual({ seen: ['A'] })
-    const two = project(`fromStreams(['a-1', 'b-1'])${counting}`)
-    two.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
-    expect(two.stateOf()).toEqual({ seen: ['A', 'B'] })
+    const singleStreamRun = project(`fromStream('room-a')${recordEventTypes}`)
+    singleStreamRun.feed({ stream: 'room-a', type: 'A' }, { stream: 'room-ab', type: 'B' })
+    expect(singleStreamRun.stateOf()).toEqual({ seen: ['A'] })
+    const multiStreamRun = project(`fromStreams(['a-1', 'b-1'])${recordEventTypes}`)
+    multiStreamRun.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
+    expect(multiStreamRun.stateOf()).toEqual({ seen: ['A', 'B'] })
   })
 
   it('accepts multiple categories as an array or as separate arguments', () => {
     for (const names of [`['a', 'b']`, `'a', 'b'`]) {
-      const run = project(`fromCategory(${names})${counting}`)
+      const run = project(`fromCategory(${names})${recordEventTypes}`)
       run.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
       expect(run.stateOf()).toEqual({ seen: ['A', 'B'] })
     }
   })
 
   it('delivers events from all non-system streams when the projection uses fromAll()', () => {
-    const run = project(`fromAll()${counting}`)
+    const run = project(`fromAll()${recordEventTypes}`)
     run.feed({ stream: 'a-1', type: 'A' }, { stream: '$settings', type: 'B' }, { stream: 'plain', type: 'C' })
     expect(run.stateOf()).toEqual({ seen: ['A', 'C'] })
   })
@@ -71,8 +71,8 @@ describe('EventStoreDB compatibility: the event object', () => {
   })
 
   it('has a null category if the projection reads several categories or uses fromAll()', () => {
-    for (const from of [`fromCategory('room', 'b')`, 'fromAll()']) {
-      const run = project(`${from}.when({ A: function (s, e) { s.category = e.category } })`)
+    for (const sourceCall of [`fromCategory('room', 'b')`, 'fromAll()']) {
+      const run = project(`${sourceCall}.when({ A: function (s, e) { s.category = e.category } })`)
       run.feed(event)
       expect(run.stateOf()).toEqual({ category: null })
     }

@@ -8,11 +8,14 @@ it.each(projectionDefinitions.map(({ name, source }) => [name, source] as const)
   '%s is stateless and emits the same events on both projection engines, even for malicious input',
   (_, source) => {
     for (const { what, events } of hostileCases) {
-      const [whole, embedded] = [project(source), projectEmbedded(source)]
-      whole.feed(...events)
-      embedded.feed(...events)
-      expect({ what, emitted: whole.emitted }).toEqual({ what, emitted: embedded.emitted.map((entry) => ({ ...entry, metadata: {} })) })
-      expect([...whole.partitions.values()]).toEqual([{ state: '{}', result: null }])
+      const [fullEngine, embeddedEngine] = [project(source), projectEmbedded(source)]
+      fullEngine.feed(...events)
+      embeddedEngine.feed(...events)
+      expect({ what, emitted: fullEngine.emitted }).toEqual({
+        what,
+        emitted: embeddedEngine.emitted.map((entry) => ({ ...entry, metadata: {} })),
+      })
+      expect([...fullEngine.partitions.values()]).toEqual([{ state: '{}', result: null }])
     }
   },
 )

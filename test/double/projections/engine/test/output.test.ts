@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { project } from './run.js'
 
-const handling = (body: string, options = {}) => project(`fromAll().when({ Happened: function (s, e) { ${body} } })`, options)
+const projectWithHandler = (body: string, options = {}) => project(`fromAll().when({ Happened: function (s, e) { ${body} } })`, options)
 
 describe('EventStoreDB compatibility: a projection that emits events', () => {
   it('writes the stream, type, body, and metadata passed to emit', () => {
-    const run = handling(`emit('out', 'Said', { a: e.body.a }, { extra: 1 })`)
+    const run = projectWithHandler(`emit('out', 'Said', { a: e.body.a }, { extra: 1 })`)
     run.feed({ data: { a: [1] } })
     expect(run.emitted).toEqual([{ stream: 'out', type: 'Said', data: { a: [1] }, metadata: { extra: 1 } }])
   })
@@ -21,11 +21,11 @@ describe('EventStoreDB compatibility: a projection that emits events', () => {
     [`linkTo('out')`, /linkTo/],
     [`linkTo('out', {})`, /Invalid link to event/],
   ])('faults on %s', (call, message) => {
-    expect(() => handling(call).feed({})).toThrow(message)
+    expect(() => projectWithHandler(call).feed({})).toThrow(message)
   })
 
   it('writes a link event (type "$>") with the body "revision@stream" for linkTo()', () => {
-    const run = handling(`linkTo('out', e, { why: 'x' })`)
+    const run = projectWithHandler(`linkTo('out', e, { why: 'x' })`)
     run.feed({ stream: 'room-1' }, { stream: 'room-1' })
     expect(run.emitted.map(({ type, data, metadata }) => [type, data, metadata])).toEqual([
       ['$>', '0@room-1', { why: 'x' }],
@@ -34,26 +34,26 @@ describe('EventStoreDB compatibility: a projection that emits events', () => {
   })
 
   it('writes a stream link event (type "$@") for linkStreamTo(), which throws if called with three arguments', () => {
-    const run = handling(`linkStreamTo('out', e.streamId)`)
+    const run = projectWithHandler(`linkStreamTo('out', e.streamId)`)
     run.feed({ stream: 'room-1' })
     expect(run.emitted).toMatchObject([{ stream: 'out', type: '$@', data: 'room-1' }])
-    expect(() => handling(`linkStreamTo('out', 'x', {})`).feed({})).toThrow(/two arguments/)
+    expect(() => projectWithHandler(`linkStreamTo('out', 'x', {})`).feed({})).toThrow(/two arguments/)
   })
 
   it('treats copyTo() as a no-op', () => {
-    const run = handling(`copyTo('out', e)`)
+    const run = projectWithHandler(`copyTo('out', e)`)
     run.feed({})
     expect(run.emitted).toEqual([])
   })
 
   it('passes log messages to the logger', () => {
-    const run = handling(`log('seen', { n: 1 })`)
+    const run = projectWithHandler(`log('seen', { n: 1 })`)
     run.feed({})
     expect(run.logged).toEqual(['seen ,{"n":1}'])
   })
 
   it('faults if emit() is called while emitting is disabled, but still allows results to be written', () => {
-    expect(() => handling(`emit('out', 'Said', {})`, { emits: false }).feed({})).toThrow(/not allowed/)
+    expect(() => projectWithHandler(`emit('out', 'Said', {})`, { emits: false }).feed({})).toThrow(/not allowed/)
     const run = project(`fromAll().when({ Happened: function (s) { s.n = 1 } }).outputState()`, { emits: false })
     run.feed({})
     expect(run.emitted).toHaveLength(1)

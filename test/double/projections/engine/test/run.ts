@@ -9,10 +9,10 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
   const partitions = new Map<string, PartitionState>()
   const emitted: { stream: string; type: string; data: Json; metadata: JsonObject }[] = []
   const logged: string[] = []
-  const record = createEventNumberer()
-  const { hotPartitions, onLog, ...given } = options
-  const definition: ProjectionDefinition = { name: 'p', version: 1, emits: true, ...given, source }
-  const begin = () =>
+  const toRecordedEvent = createEventNumberer()
+  const { hotPartitions, onLog, ...overrides } = options
+  const definition: ProjectionDefinition = { name: 'p', version: 1, emits: true, ...overrides, source }
+  const startInterpreter = () =>
     createInterpreter({
       definition,
       load: (partition) => partitions.get(partition),
@@ -22,7 +22,7 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
       },
       ...(hotPartitions && { hotPartitions }),
     })
-  const keep = (_: readonly RecordedEvent[], outcome: BatchOutcome): void => {
+  const persist = (_: readonly RecordedEvent[], outcome: BatchOutcome): void => {
     for (const [partition, state] of outcome.partitions) {
       partitions.set(partition, state)
     }
@@ -32,17 +32,17 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
       }
     }
   }
-  let processor = createProcessor(begin, keep)
+  let processor = createProcessor(startInterpreter, persist)
 
   const feed = (...events: ProjectionInputEvent[]): void => {
-    const recorded = events.map(record)
-    for (let i = 0; i < recorded.length; i += 100) {
-      processor.process(recorded.slice(i, i + 100))
+    const recordedEvents = events.map(toRecordedEvent)
+    for (let i = 0; i < recordedEvents.length; i += 100) {
+      processor.process(recordedEvents.slice(i, i + 100))
     }
   }
   const stateOf = (partition = ''): unknown => {
     const state = partitions.get(partition)?.state
     return state ? JSON.parse(state) : null
   }
-  return { feed, stateOf, emitted, logged, partitions, restart: () => void (processor = createProcessor(begin, keep)) }
+  return { feed, stateOf, emitted, logged, partitions, restart: () => void (processor = createProcessor(startInterpreter, persist)) }
 }

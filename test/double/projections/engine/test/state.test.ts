@@ -3,58 +3,58 @@ import { project } from './run.js'
 
 const a = { stream: 'room-a' }
 const b = { stream: 'room-b' }
-const perStream = (handlers: string, options = {}) => project(`fromCategory('room').foreachStream().when(${handlers})`, options)
+const projectPerStream = (handlers: string, options = {}) => project(`fromCategory('room').foreachStream().when(${handlers})`, options)
 
 describe('EventStoreDB compatibility: the projection state', () => {
   it('starts as an empty object if there is no $init handler', () => {
-    const run = perStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
+    const run = projectPerStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ was: '{}' })
   })
 
   it('starts with the result of $init in each partition', () => {
-    const run = perStream('{ $init: function () { return { n: 10 } }, Happened: function (s) { s.n += 1 } }')
+    const run = projectPerStream('{ $init: function () { return { n: 10 } }, Happened: function (s) { s.n += 1 } }')
     run.feed(a, a, b)
     expect([run.stateOf('room-a'), run.stateOf('room-b')]).toEqual([{ n: 12 }, { n: 11 }])
   })
 
   it('keeps the mutated state when the handler returns undefined', () => {
-    const run = perStream('{ Happened: function (s) { s.n = 1 } }')
+    const run = projectPerStream('{ Happened: function (s) { s.n = 1 } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ n: 1 })
   })
 
   it("is replaced by the handler's return value unless that is undefined", () => {
-    const run = perStream('{ Happened: function (s) { s.n = 1; return { other: 2 } } }')
+    const run = projectPerStream('{ Happened: function (s) { s.n = 1; return { other: 2 } } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ other: 2 })
   })
 
   it('stays null after a handler returns null, and is reinitialized only after a partition switch', () => {
     const handlers = `{ $init: function () { return { fresh: true } }, ToNull: function () { return null }, Look: function (s) { return { saw: s } } }`
-    const same = perStream(handlers)
-    same.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
-    expect(same.stateOf('room-a')).toEqual({ saw: null })
-    const switched = perStream(handlers)
-    switched.feed({ ...a, type: 'ToNull' }, { ...b, type: 'Look' }, { ...a, type: 'Look' })
-    expect(switched.stateOf('room-a')).toEqual({ saw: { fresh: true } })
+    const samePartitionRun = projectPerStream(handlers)
+    samePartitionRun.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
+    expect(samePartitionRun.stateOf('room-a')).toEqual({ saw: null })
+    const switchedPartitionRun = projectPerStream(handlers)
+    switchedPartitionRun.feed({ ...a, type: 'ToNull' }, { ...b, type: 'Look' }, { ...a, type: 'Look' })
+    expect(switchedPartitionRun.stateOf('room-a')).toEqual({ saw: { fresh: true } })
   })
 
-  const dates = `{ Begin: function (s) { s.at = new Date(0); s.gone = undefined }, Look: function (s) { s.kind = typeof s.at; s.has = 'gone' in s } }`
+  const dateHandlers = `{ Begin: function (s) { s.at = new Date(0); s.gone = undefined }, Look: function (s) { s.kind = typeof s.at; s.has = 'gone' in s } }`
   it('is not serialized between consecutive events of the same partition', () => {
-    const run = perStream(dates)
+    const run = projectPerStream(dateHandlers)
     run.feed({ ...a, type: 'Begin' }, { ...a, type: 'Look' })
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', has: true })
   })
 
   it('is restored from JSON after a partition switch', () => {
-    const run = perStream(dates)
+    const run = projectPerStream(dateHandlers)
     run.feed({ ...a, type: 'Begin' }, { ...b, type: 'Begin' }, { ...a, type: 'Look' })
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
   })
 
   it('is restored from JSON after a restart', () => {
-    const run = perStream(dates)
+    const run = projectPerStream(dateHandlers)
     run.feed({ ...a, type: 'Begin' })
     run.restart()
     run.feed({ ...a, type: 'Look' })
@@ -81,7 +81,7 @@ describe('EventStoreDB compatibility: the projection state', () => {
   })
 
   it('stays separate for each partition, even if there are more partitions than fit in the cache', () => {
-    const run = perStream('{ Happened: function (s) { s.n = (s.n || 0) + 1 } }', { hotPartitions: 2 })
+    const run = projectPerStream('{ Happened: function (s) { s.n = (s.n || 0) + 1 } }', { hotPartitions: 2 })
     const streams = Array.from({ length: 10 }, (_, i) => ({ stream: `room-${i}` }))
     run.feed(...streams)
     run.feed(...streams)
@@ -94,14 +94,14 @@ describe('EventStoreDB compatibility: the $created handler', () => {
     Happened: function (s) { emit('begun', 'Handled', {}) } }`
 
   it('runs once per partition before the event handler, and its return value is ignored', () => {
-    const run = perStream(handlers)
+    const run = projectPerStream(handlers)
     run.feed({ ...a, id: 'e-1' }, { ...a, id: 'e-2' }, { ...b, id: 'e-3' }, { ...a, id: 'e-4' })
     expect(run.stateOf('room-a')).toEqual({ by: 'e-1' })
     expect(run.emitted.map(({ type }) => type)).toEqual(['Begun', 'Handled', 'Handled', 'Begun', 'Handled', 'Handled'])
   })
 
   it('does not run again after a restart', () => {
-    const run = perStream(handlers)
+    const run = projectPerStream(handlers)
     run.feed(a)
     run.restart()
     run.feed(a)
@@ -127,7 +127,7 @@ describe('EventStoreDB compatibility: a partitioned projection', () => {
   })
 
   it('uses the stream name as the partition with foreachStream', () => {
-    const run = perStream('{ Happened: function (s, e) { s.partition = e.partition } }')
+    const run = projectPerStream('{ Happened: function (s, e) { s.partition = e.partition } }')
     run.feed({ stream: 'room-x-y' })
     expect(run.stateOf('room-x-y')).toEqual({ partition: 'room-x-y' })
   })
@@ -139,15 +139,15 @@ describe('EventStoreDB compatibility: a running projection', () => {
     expect(() => run.feed({ stream: 'room-9' })).toThrow(/TypeError: .*event 0@room-9, Happened/)
   })
 
-  it('limits a handler to 250 ms', () => {
+  it('aborts a handler that runs longer than 250 ms', () => {
     const run = project(`fromAll().when({ Happened: function () { while (true) {} } })`)
     expect(() => run.feed({})).toThrow(/took more than 250 ms/)
   })
 
   it('does not count time spent waiting for the CPU toward the handler timeout', () => {
-    const napping = new Int32Array(new SharedArrayBuffer(4))
-    const nap = (): void => void Atomics.wait(napping, 0, 0, 150)
-    const run = project(`fromAll().when({ Happened: function (s) { log('a'); log('b'); s.done = true } })`, { onLog: nap })
+    const waitBuffer = new Int32Array(new SharedArrayBuffer(4))
+    const blockThread = (): void => void Atomics.wait(waitBuffer, 0, 0, 150)
+    const run = project(`fromAll().when({ Happened: function (s) { log('a'); log('b'); s.done = true } })`, { onLog: blockThread })
     run.feed({})
     expect(run.stateOf()).toEqual({ done: true })
   })
