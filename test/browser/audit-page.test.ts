@@ -200,6 +200,7 @@ needing(['chromium'], 'the Audit page', () => {
       ).flat()
       const lookups = [...allLookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
       expect(lookups).toHaveLength(20)
+      let reportCount = 0
       const page = await openConsole(setup.browser, world, '/audit')
       const errors: string[] = []
       page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
@@ -216,8 +217,12 @@ needing(['chromium'], 'the Audit page', () => {
         await page.getByRole('status').getByText(sentence, { exact: true }).waitFor()
         const report = await world.api('get', '/v1/audit/report').query({ roomId: room, at, zone })
         // There is no report for a time before the room's first event.
-        expect(report.status === 404 || report.text.includes(sentence)).toBe(true)
+        if (report.status !== 404) {
+          expect(report.text).toContain(sentence)
+          reportCount += 1
+        }
       }
+      expect(reportCount).toBeGreaterThan(0)
       expect(errors).toEqual([])
     })
 

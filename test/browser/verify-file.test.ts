@@ -151,7 +151,10 @@ needing(['chromium'], 'verifying an export in a browser', () => {
 
     it('rejects an export without a closing signature unless allowUnsealed is set', async () => {
       const text = await ledger.export({}, { sealed: false })
-      expect(await verifyText(text)).toMatchObject({ is: 'not-verified', english: [/./, expect.stringContaining('has no seal')] })
+      expect(await verifyText(text)).toMatchObject({
+        is: 'not-verified',
+        english: [expect.stringMatching(/./), expect.stringContaining('has no seal')],
+      })
       expect(await verifyText(text, { allowUnsealed: true })).toMatchObject({ is: 'verified' })
     })
 

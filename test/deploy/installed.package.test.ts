@@ -5,9 +5,12 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import packageJson from '../../package.json' with { type: 'json' }
 import { freePort } from '../support/free-port.js'
 import { codeOf, startForeign, type ForeignProgram } from '../support/how-to.js'
 import { root } from './support/compose-model.js'
+
+const tarballName = `room-ledger-${packageJson.version}.tgz`
 
 /** The PATH without this project's binaries. The system's Node may be older than the project's. */
 const systemPath = process.env['PATH']!.split(delimiter)
@@ -32,7 +35,7 @@ describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} int
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-installed-'))
     await run(process.env['PATH']!, root, 'npm', 'pack', '--pack-destination', directory)
-    await run(systemPath, directory, 'npm', 'install', fromGit ? `git+file://${root}` : './room-ledger-0.2.0.tgz')
+    await run(systemPath, directory, 'npm', 'install', fromGit ? `git+file://${root}` : `./${tarballName}`)
   }, 15 * minuteMs)
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
@@ -125,7 +128,7 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     const guide = join(root, 'docs/how-to/build-a-dashboard.md')
     const project = await mkdtemp(join(tmpdir(), 'room-ledger-dashboard-'))
     onTestFinished(() => rm(project, { recursive: true, force: true }))
-    await copyFile(join(directory, 'room-ledger-0.2.0.tgz'), join(project, 'room-ledger-0.2.0.tgz'))
+    await copyFile(join(directory, tarballName), join(project, tarballName))
     await run(systemPath, project, 'sh', '-ec', await codeOf(guide, 'npm init -y'))
     await writeFile(join(project, 'dashboard.mjs'), await codeOf(guide, '// dashboard.mjs'))
     const service = startForeign('npx', ['room-ledger', 'serve'], { cwd: project, env: { PORT: '0' } })

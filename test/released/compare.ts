@@ -49,10 +49,13 @@ export const findSchemaBreaks = (before: Schema, after: Schema | undefined, dire
     types.length > 0 &&
     currentTypes.length > 0 &&
     (direction === 'answer' ? findMissing(currentTypes, types) : findMissing(types, currentTypes)).length > 0
-  const isTighter = (keyword: string, sign: 1 | -1): boolean => sign * Number(after[keyword]) < sign * Number(before[keyword])
+  const isTighter = (keyword: string, sign: 1 | -1): boolean =>
+    keyword in after && (!(keyword in before) || sign * Number(after[keyword]) < sign * Number(before[keyword]))
+  const hasNewEnum = direction === 'request' && enumValues.length === 0 && currentEnumValues.length > 0
   return [
     ...(hasIncompatibleType ? [`${path} was ${types.join('|')} and is ${currentTypes.join('|')}`] : []),
     ...(currentEnumValues.length > 0 ? findMissing(enumValues, currentEnumValues).map((value) => `${path} is never ${String(value)}`) : []),
+    ...(hasNewEnum ? [`${path} accepts only ${currentEnumValues.join('|')}`] : []),
     ...(direction === 'answer'
       ? findMissing(required, currentRequired).map((name) => `${path}.${String(name)} may be absent`)
       : findMissing(currentRequired, required).map((name) => `${path}.${String(name)} is required`)),
@@ -63,7 +66,7 @@ export const findSchemaBreaks = (before: Schema, after: Schema | undefined, dire
       ? [
           ...['maxLength', 'maximum', 'maxItems'].filter((keyword) => isTighter(keyword, 1)),
           ...['minLength', 'minimum', 'minItems'].filter((keyword) => isTighter(keyword, -1)),
-        ].map((keyword) => `${path} has a tighter ${keyword}`)
+        ].map((keyword) => `${path} has a ${keyword in before ? 'tighter' : 'new'} ${keyword}`)
       : []),
     ...Object.entries(asPropertyMap(before['properties'])).flatMap(([name, schema]) =>
       findSchemaBreaks(schema, asPropertyMap(after['properties'])[name], direction, `${path}.${name}`),

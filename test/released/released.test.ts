@@ -8,6 +8,7 @@ import { createProgram } from '../../apps/cli/src/program.js'
 import { createSandbox, readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
+import { verifyConsistencyProof } from '#audit/verify'
 import { readSettings, SettingsError } from '#platform/settings'
 import { eventually } from '../support/eventually.js'
 import { filesWith } from '../support/files-with.js'
@@ -110,9 +111,12 @@ const listCurrentSettings = (): readonly string[] => {
   return [...accessedNames, ...readSettings({}).known]
 }
 
-describe.each(releases)('the public interface of release $release', ({ read, offered }) => {
+describe.each(releases)('the public interface of release $release', ({ release, read, offered }) => {
   it('still has all of its routes, parameters, and response fields', () => {
-    expect(withoutCorrections(findApiBreaks(read('openapi.json'), withoutErasedText(currentApi)))).toEqual([])
+    const breaks = withoutCorrections(findApiBreaks(read('openapi.json'), withoutErasedText(currentApi)))
+    // Release 9db1f1e enforced its length and range limits, but left them out of its OpenAPI description.
+    const wasUnpublishedLimit = (difference: string): boolean => release === '9db1f1e' && / has a new (min|max)\w+$/.test(difference)
+    expect(breaks.filter((difference) => !wasUnpublishedLimit(difference))).toEqual([])
   })
 
   it('has event schemas that remain compatible with the current schemas', () => {
@@ -146,6 +150,8 @@ describe('the backward compatibility check', () => {
     ],
     ['a request field is removed', () => findBreaksAfterEdit(/"newOwner":\{"type"/, '"owner":{"type"')],
     ['a request field becomes required', () => findBreaksAfterEdit('"required":["newOwner"]', '"required":["newOwner","reason"]')],
+    ['a request field gets a new limit', () => findSchemaBreaks({ type: 'string' }, { type: 'string', maxLength: 9 }, 'request', 'name')],
+    ['a request field becomes an enum', () => findSchemaBreaks({ type: 'string' }, { type: 'string', enum: ['a'] }, 'request', 'name')],
     ['an enum value is removed', () => findBreaksAfterEdit('"enum":["active","destroyed"]', '"enum":["active"]')],
     ['a parameter is removed', () => findBreaksAfterEdit('"name":"updatedSince"', '"name":"changedSince"')],
     ['a route is removed', () => findBreaksAfterEdit('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
@@ -304,10 +310,13 @@ describe.each(releases)('the service, on a data directory from release $release'
       const lines = readExportLines(createReadStream(join(home, name)))
       expect(key.ok && (await verifyExport(lines, { trust: key.trust }))).toMatchObject({ ok: true })
     }
-    const size = oldCheckpoint.split('\n')[1]
-    expect(await sendRequest({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}&to=${size}` })).toMatchObject({
-      status: 200,
-    })
+    const [, size, oldRoot] = oldCheckpoint.split('\n')
+    const { status, answer } = await sendRequest({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}` })
+    expect(status).toBe(200)
+    const { to, toRoot, proof } = answer as { to: number; toRoot: string; proof: string[] }
+    const decodeHash = (hash: string): Buffer => Buffer.from(hash, 'base64')
+    const claim = { from: Number(size), to, fromRoot: decodeHash(oldRoot!), toRoot: decodeHash(toRoot), proof: proof.map(decodeHash) }
+    expect(verifyConsistencyProof(claim)).toBe(true)
   })
 
   it('accepts every sandbox control request that the old release accepted', async () => {

@@ -66,6 +66,8 @@ describe('a key file', () => {
     const result = readKeyFile(file)
     expect(result.ok).toBe(false)
     expect(JSON.stringify(result)).not.toContain('secret')
+    const contentLines = text.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'))
+    expect(contentLines.filter((line) => JSON.stringify(result).includes(line))).toEqual([])
   })
 
   it('is reported as unreadable if the path is a directory', () => {

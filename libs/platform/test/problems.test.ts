@@ -122,14 +122,10 @@ describe('error handling with problem details', () => {
   })
 
   it('destroys the connection if an error occurs after the response has begun', async () => {
+    const earlierLogLength = testApp.log().length
     await expect(testApp.http.get('/fail/late')).rejects.toThrow(/aborted|hang up|reset/i)
     // The error is logged, and no second error follows from an attempt to respond.
-    expect(
-      testApp
-        .log()
-        .match(/"msg":"Unexpected error"[^\n]*/g)
-        ?.at(-1),
-    ).toBeDefined()
+    await expect.poll(() => testApp.log().slice(earlierLogLength)).toContain('"msg":"Unexpected error"')
     expect(testApp.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
   })
 

@@ -25,7 +25,11 @@ describe('docs/reference/settings.md', () => {
     const numericSettings = [...code.matchAll(/(?:integer|decimal)\('([A-Z_]+)', ([\d_]+), ([\d_]+), ([\d_]+)\)/g)]
     expect(numericSettings.length).toBeGreaterThan(5)
     for (const [, name, defaultValue, min, max] of numericSettings.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
-      expect(findRow(name!)).toContain(defaultValue)
+      expect(
+        findRow(name!)
+          .split('|')[2]!
+          .match(/[\d.]+/g),
+      ).toContain(defaultValue)
       expect(findRow(name!)).toContain(`${min}–${max}`)
     }
   })

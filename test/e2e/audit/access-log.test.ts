@@ -180,6 +180,8 @@ describe('the access log', () => {
       expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([403]))
       return responses[0]!
     })
+    // Rejected requests from earlier tests count toward the same limit.
+    expect(events.length).toBeGreaterThan(50)
     expect(events.length).toBeLessThanOrEqual(100)
   })
 

@@ -100,10 +100,15 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   })
 
   it('erases an account from rooms that contain events written by other programs', async () => {
+    const countAffectedEvents = async (): Promise<number> =>
+      (await server.world.api('post', '/v1/erasures?dryRun=true').send({ account: 'eve', reason: 'Request 12' }).expect(200)).body.events
+    expect(await countAffectedEvents()).toBeGreaterThan(0)
     await server.world
       .api('post', '/v1/erasures')
       .send({ account: 'eve', reason: 'Request 12' })
       .expect(({ status }) => expect(status).toBeLessThan(300))
+    await expect.poll(async () => (await server.get('/v1/erasures')).items, longTimeout).toMatchObject([{ status: 'done' }])
+    expect(await countAffectedEvents()).toBe(0)
     await server.expectOwner('foreign10', 'ben')
     expect(await getOwners('foreign10')).toEqual(['anna', 'ben'])
   })

@@ -105,7 +105,7 @@ describe('the protection against credential guessing', () => {
   })
 
   it('keeps serving public routes after too many failed attempts, and still returns 401 for missing credentials', async () => {
-    await sendGuesses(31)
+    expect((await sendGuesses(101)).at(-1)).toBe(429)
     await world.anonymous.get('/v1/rooms').expect(401)
     await world.anonymous.get('/health/live').expect(200)
     await world.anonymous.get('/metrics').expect(200)

@@ -73,8 +73,10 @@ describe('an erasure interrupted by a store failure', () => {
           if (!response && reaction === 'retries later') {
             await expectDone()
           }
-          const finalResponse = response ?? (reaction === 'waits' ? { rooms: 2 } : await erasures.erase(buildRequest(fixture)))
-          expect(finalResponse).toMatchObject({ rooms: 2 })
+          // An administrator who waits after a fault gets no response.
+          if (response || reaction !== 'waits') {
+            expect(response ?? (await erasures.erase(buildRequest(fixture)))).toMatchObject({ rooms: 2 })
+          }
           await expectDone()
 
           await expectErased(fixture, traces, 6)

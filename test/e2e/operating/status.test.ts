@@ -37,23 +37,25 @@ describe('the service status', () => {
     await stepsIn(world).faults()
   })
 
-  it.each(['/v1/keys', '/v1/projections', '/v1/audit/public-keys'])(
-    'returns the same items from %s when the page size is 1',
-    async (path) => {
-      const allItems = (await world.api('get', path).expect(200)).body.items.map(Object.keys)
-      const pagedItems: unknown[] = []
-      for (let query = ''; ;) {
-        const { items, nextCursor } = (await world.api('get', `${path}?limit=1${query}`).expect(200)).body
-        pagedItems.push(...items.map(Object.keys))
-        if (nextCursor === null) {
-          break
-        }
-        query = `&cursor=${nextCursor}`
+  it.each([
+    ['/v1/keys', 'id'],
+    ['/v1/projections', 'name'],
+    ['/v1/audit/public-keys', 'keyId'],
+  ])('returns the same items from %s when the page size is 1', async (path, idField) => {
+    const describeItem = (item: Record<string, string>) => ({ id: item[idField]!.toString(), fields: Object.keys(item) })
+    const allItems = (await world.api('get', path).expect(200)).body.items.map(describeItem)
+    const pagedItems: unknown[] = []
+    for (let query = ''; ;) {
+      const { items, nextCursor } = (await world.api('get', `${path}?limit=1${query}`).expect(200)).body
+      pagedItems.push(...items.map(describeItem))
+      if (nextCursor === null) {
+        break
       }
-      expect(pagedItems).toEqual(allItems)
-      await world.api('get', `${path}?cursor=none`).expect(400)
-    },
-  )
+      query = `&cursor=${nextCursor}`
+    }
+    expect(pagedItems).toEqual(allItems)
+    await world.api('get', `${path}?cursor=none`).expect(400)
+  })
 
   it('lists each API key with its scopes and last use, but without its secret', async () => {
     const before = await world.api('get', '/v1/keys').expect(200)

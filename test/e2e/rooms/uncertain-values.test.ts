@@ -145,18 +145,18 @@ describe('the ledger, when a value is uncertain', () => {
     expect(finalTrail.notes.at(-1)).toMatch(/^Life 1: end of the room unknown between /)
   })
 
-  it.each(Array.from({ length: 6 }, (_, n) => [n]))(
-    'correctly orders two or three owner changes in the same millisecond regardless of arrival order (%i)',
-    async (n) => {
+  it.each(['012', '021', '102', '120', '201', '210'])(
+    'correctly orders two or three owner changes in the same millisecond when they arrive in the order %s',
+    async (arrivalOrder) => {
       const links: readonly (readonly [from: string, to: string])[] = [
         ['a', 'b'],
         ['b', 'c'],
         ['c', 'd'],
       ]
-      const order = [0, 1, 2].toSorted((x, y) => ((x * 7 + n * 5) % 3) - ((y * 7 + n * 5) % 3) || (n % 2 ? x - y : y - x))
+      const order = arrivalOrder.split('').map(Number)
       for (const [id, count] of [
-        [`unknown-tie-${n}-2`, 2],
-        [`unknown-tie-${n}-3`, 3],
+        [`unknown-tie-${arrivalOrder}-2`, 2],
+        [`unknown-tie-${arrivalOrder}-3`, 3],
       ] as const) {
         await sendCreate(id, 0, 'a')
         for (const linkIndex of order.filter((link) => link < count)) {

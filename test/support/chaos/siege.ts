@@ -54,7 +54,10 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
         )
       }
       const pending = new Set<Promise<void>>()
-      const track = (task: Promise<void>): void => void pending.add(task.finally(() => pending.delete(task)))
+      const track = (task: Promise<void>): void => {
+        const tracked = task.finally(() => pending.delete(tracked))
+        pending.add(tracked)
+      }
       for (let tick = 0; performance.now() < deadline && !program?.hasEnded(); tick += 1) {
         const n = sentCount++
         track(measure(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))

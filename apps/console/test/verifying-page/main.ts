@@ -30,5 +30,4 @@ const verifyChosen = async (trustOptions: Trusted, abortAt = Infinity) => {
   }
 }
 
-export type VerifyChosen = typeof verifyChosen
 Object.assign(globalThis, { verifyChosen })

@@ -30,10 +30,6 @@ export const categoryOf = (stream: string): string | null => {
   return dash < 0 ? null : stream.slice(0, dash)
 }
 
-/** Returns stream prefixes that cover every event of a source, or `undefined` for the whole log. */
-export const prefixesOf = (source: QuerySource): readonly string[] | undefined =>
-  source.kind === 'all' ? undefined : source.kind === 'categories' ? source.names.map((name) => `${name}-`) : source.names
-
 /** Returns whether an event with this stream and type reaches a handler. Events in system streams (`$…`) never do. */
 export const handlesEvent = (query: Query, stream: string, type: string): boolean => {
   if (stream.startsWith('$')) {

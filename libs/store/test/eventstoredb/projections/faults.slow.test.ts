@@ -62,7 +62,7 @@ describe.each(esdbTestServers)('the projection manager, when a projection faults
     await workbench.openRawClient().updateProjection(counter.definition.name, 'fromCategory(', { emitEnabled: true })
     await expect
       .poll(async () => (await instance.projections.status())[0], pollOptions)
-      .toMatchObject({ status: 'Faulted', stateReason: /./ })
+      .toMatchObject({ status: 'Faulted', stateReason: expect.stringMatching(/./) })
     await instance.projections.start()
     await appendCountedEvents(instance, counter, 'a', 1)
     await expect.poll(() => readEmittedCounts(instance, counter.stream('a')), pollOptions).toHaveLength(3)
