@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { isAll } from './test/support/random-cases.js'
+import { isFullTestRun } from './test/support/random-cases.js'
 
 /** Tests run the TypeScript source: package imports such as `#room` do not resolve to the build. */
 export const conditions = ['source', 'node', 'import', 'default']
@@ -91,7 +91,7 @@ export default defineConfig({
     projects,
     setupFiles: './test/support/each-file.ts',
     // Most tests spend their time waiting for a disk, a process, or a timeout. With all random cases, they are CPU-bound instead.
-    maxWorkers: isAll ? 4 : 5,
+    maxWorkers: isFullTestRun ? 4 : 5,
     sequence: { sequencer: LongestFirst },
     // Isolation would reload the framework for each file and double the CPU time. Each file must clean up and leave globals unchanged.
     isolate: false,

@@ -23,7 +23,7 @@ export interface Bench extends Pick<BenchOptions, 'isQuick' | 'rounds' | 'events
   /** The duration of one measurement. */
   readonly seconds: number
   /** Creates an empty directory. */
-  folder(name: string): Promise<string>
+  createDirectory(name: string): Promise<string>
   ledger(size: Size): Promise<Ledger>
   /** Provides a ledger with a custom workload. */
   readonly keep: DirectoryCache
@@ -63,7 +63,7 @@ export const createBench = ({ directory, ledgers, isQuick, rounds, events, profi
       rounds,
       events,
       seconds: isQuick ? 1 : 3,
-      folder: createDirectory,
+      createDirectory,
       ledger: (size) => getLedger(sizes[size]),
       keep: directoryCache,
       child,

@@ -3,13 +3,13 @@ import { createWriteStream, existsSync } from 'node:fs'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { runProgram } from '../support/program.js'
-import { settingsFor } from '../support/settings-for.js'
+import { buildTestSettings } from '../support/test-settings.js'
 import { callbackAt, type CallbackSeries } from './generator/series.js'
 import { checkout } from './service.js'
 
 /** A service data directory that is filled with callbacks. */
 export interface Ledger {
-  readonly folder: string
+  readonly directory: string
   readonly events: number
   readonly series: CallbackSeries
   /** The import rate in callbacks per second, measured when the ledger was generated. */
@@ -20,7 +20,7 @@ export interface Ledger {
 export type DirectoryCache = <Description extends object>(
   name: string,
   generate: (directory: string) => Promise<Description>,
-) => Promise<Description & { readonly folder: string }>
+) => Promise<Description & { readonly directory: string }>
 
 /** @param parentDirectory the parent directory of the ledgers, which may be left from an earlier run */
 export const createDirectoryCache =
@@ -29,13 +29,13 @@ export const createDirectoryCache =
     const directory = join(parentDirectory, name)
     const descriptionFile = join(directory, 'about.json')
     if (existsSync(descriptionFile)) {
-      return { ...JSON.parse(await readFile(descriptionFile, 'utf8')), folder: directory }
+      return { ...JSON.parse(await readFile(descriptionFile, 'utf8')), directory }
     }
     await rm(directory, { recursive: true, force: true })
     await mkdir(directory, { recursive: true })
     const description = await generate(directory)
     await writeFile(descriptionFile, JSON.stringify(description))
-    return { ...description, folder: directory }
+    return { ...description, directory }
   }
 
 /** Provides ledgers of a given size, with about five events per room. Benchmarks only read them, so each is generated once. */
@@ -64,7 +64,7 @@ export const importCallbacks = async (
   output.end()
   await once(output, 'finish')
   const startedAt = performance.now()
-  const program = runProgram(['import', file], { ...settingsFor(directory), ...env }, directory, checkout)
+  const program = runProgram(['import', file], { ...buildTestSettings(directory), ...env }, directory, checkout)
   const { code } = await program.ended
   if (code !== 0 || !program.stdout().startsWith(`${count} recorded`)) {
     throw new Error(`The import failed: ${program.output().slice(0, 2000)}`)

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { residentMb } from '../support/process-stats.js'
-import { runProgram, urlOf } from '../support/program.js'
-import { settingsFor, writeKey } from '../support/settings-for.js'
+import { readResidentMb } from '../support/process-stats.js'
+import { runProgram, waitForUrl } from '../support/program.js'
+import { buildTestSettings, writeKey } from '../support/test-settings.js'
 import { waitUntilIdle } from './idle.js'
 
 /** The directory that contains the `dist` that users run. Tests use a bundle instead, which starts faster and uses less memory. */
@@ -25,12 +25,12 @@ export interface Service {
 /** @param directory the data directory; existing data is reopened */
 export const startService = async (directory: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
   const { secret } = await writeKey(directory)
-  const program = runProgram(['serve'], { ...settingsFor(directory), NODE_ENV: 'production', ...env }, directory, checkout)
+  const program = runProgram(['serve'], { ...buildTestSettings(directory), NODE_ENV: 'production', ...env }, directory, checkout)
   const stopWithSignal = async (signal: NodeJS.Signals): Promise<void> => {
     program.kill(signal)
     await program.ended
   }
-  const url = await urlOf(program).catch(async (error: unknown) => {
+  const url = await waitForUrl(program).catch(async (error: unknown) => {
     await stopWithSignal('SIGKILL')
     throw error
   })
@@ -46,7 +46,7 @@ export const startService = async (directory: string, env: Readonly<Record<strin
     url,
     secret,
     pid: program.pid,
-    memoryMb: () => residentMb(program.pid),
+    memoryMb: () => readResidentMb(program.pid),
     get,
     caughtUp: waitUntilCaughtUp,
     whileSuspended: async (measure) => {

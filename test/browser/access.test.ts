@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { freePort } from '../support/free-port.js'
+import { findFreePort } from '../support/free-port.js'
 import { writeKeysFile } from '../support/keys-file.js'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const readOnlyKey = 'a-key-that-reads-rooms'
@@ -11,16 +11,16 @@ const commandKey = 'a-key-that-commands'
 const auditKey = 'a-key-that-audits'
 const replacementKey = 'a-key-that-came-later'
 
-needing(['chromium'], 'console access control', () => {
+withRequiredPrograms(['chromium'], 'console access control', () => {
   describe("the console's access control", () => {
     const setup = setUpBrowserAndService()
-    const port = freePort()
+    const port = findFreePort()
     /** Restarts the service on the same port, so that open pages keep working. */
     const restartWith = async (keys: Parameters<typeof writeKeysFile>[1]) =>
-      setup.world.restart({ PORT: String(await port), API_KEYS_FILE: await writeKeysFile(setup.world.folder, keys) })
+      setup.world.restart({ PORT: String(await port), API_KEYS_FILE: await writeKeysFile(setup.world.directory, keys) })
     const allKeys = { [readOnlyKey]: ['rooms:read'], [commandKey]: ['rooms:read', 'rooms:command'], [auditKey]: ['audit:read'] }
     beforeAll(async () => {
-      await stepsIn(setup.world).create('seen', { roomName: 'Seen by few' }).set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(setup.world).create('seen', { roomName: 'Seen by few' }).set('Prefer', 'wait=10').expect(200)
       await restartWith(allKeys)
     })
 

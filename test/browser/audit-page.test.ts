@@ -2,9 +2,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
-import { stepsIn } from '../support/steps.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 interface Interval {
@@ -14,18 +14,18 @@ interface Interval {
   readonly untilWithin?: { readonly by: string }
 }
 
-needing(['chromium'], 'the Audit page', () => {
+withRequiredPrograms(['chromium'], 'the Audit page', () => {
   describe('the Audit page', () => {
     const setup = setUpBrowserAndService({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
     const roomId = 'audited'
     beforeAll(async () => {
-      const { create, act, faults, reconcile } = stepsIn(setup.world)
+      const { create, actAtVendor, setFaults, reconcile } = createRoomSteps(setup.world)
       await create(roomId).set('Prefer', 'wait=10').expect(200)
       // anna transfers the room to ben, who transfers it to carla. Only the second callback arrives.
-      await faults({ drop: 1 })
-      await act('transferOwner', roomId, { newOwner: 'ben' })
-      await faults()
-      await act('transferOwner', roomId, { account: 'ben', newOwner: 'carla' })
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', roomId, { newOwner: 'ben' })
+      await setFaults()
+      await actAtVendor('transferOwner', roomId, { account: 'ben', newOwner: 'carla' })
       await reconcile(roomId).expect(200)
     })
 
@@ -132,9 +132,9 @@ needing(['chromium'], 'the Audit page', () => {
     })
 
     it('summarizes each anomaly, and hides routine ownership transfers by default', async () => {
-      const { create, act } = stepsIn(setup.world)
+      const { create, actAtVendor } = createRoomSteps(setup.world)
       await create('handed').set('Prefer', 'wait=10').expect(200)
-      await act('transferOwner', 'handed', { account: 'anna', newOwner: 'ben' })
+      await actAtVendor('transferOwner', 'handed', { account: 'anna', newOwner: 'ben' })
       const change = { RoomId: 'handed', Operator_Account: 'mallory', OriginalOwner_Account: 'ben', CurrentOwner_Account: 'eve' }
       await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: Date.now() + 1, ...change }).expect(200)
       await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 2)
@@ -167,25 +167,25 @@ needing(['chromium'], 'the Audit page', () => {
 
     it('shows the same owner as the API and the printable report in 20 lookups, even if callbacks were lost or late', async () => {
       const { world } = setup
-      const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
+      const { create, actAtVendor, setFaults, reconcile, destroy, getOwners } = createRoomSteps(world)
       await create('found').set('Prefer', 'wait=10').expect(200)
-      await faults({ drop: 1 })
-      await act('transferOwner', 'found', { newOwner: 'mia' })
-      await act('transferOwner', 'found', { account: 'mia', newOwner: 'noah' })
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', 'found', { newOwner: 'mia' })
+      await actAtVendor('transferOwner', 'found', { account: 'mia', newOwner: 'noah' })
       await reconcile('found').expect(200)
-      await faults()
+      await setFaults()
       await create('late').set('Prefer', 'wait=10').expect(200)
-      await faults({ delayMs: 300 })
-      await act('transferOwner', 'late', { newOwner: 'mia' })
-      await faults()
-      await act('transferOwner', 'late', { account: 'mia', newOwner: 'noah' })
+      await setFaults({ delayMs: 300 })
+      await actAtVendor('transferOwner', 'late', { newOwner: 'mia' })
+      await setFaults()
+      await actAtVendor('transferOwner', 'late', { account: 'mia', newOwner: 'noah' })
       await destroy('late').set('Prefer', 'wait=10').expect(200)
       await eventually(
-        () => owners('late'),
+        () => getOwners('late'),
         ({ items }) => items.length === 3 && items[2].until !== null,
       )
       const getBoundaryTimes = async (room: string): Promise<string[]> => {
-        const { items } = await owners(room)
+        const { items } = await getOwners(room)
         const boundaries = items.flatMap(({ since, sinceWithin, until, untilWithin }: Interval) =>
           [since, sinceWithin?.after, sinceWithin?.by, until, untilWithin?.by].filter(Boolean),
         )
@@ -217,10 +217,8 @@ needing(['chromium'], 'the Audit page', () => {
         await page.getByRole('status').getByText(sentence, { exact: true }).waitFor()
         const report = await world.api('get', '/v1/audit/report').query({ roomId: room, at, zone })
         // There is no report for a time before the room's first event.
-        if (report.status !== 404) {
-          expect(report.text).toContain(sentence)
-          reportCount += 1
-        }
+        expect(report.status === 404 || report.text.includes(sentence)).toBe(true)
+        reportCount += Number(report.ok)
       }
       expect(reportCount).toBeGreaterThan(0)
       expect(errors).toEqual([])
@@ -256,8 +254,8 @@ needing(['chromium'], 'the Audit page', () => {
       (await fetch(`${setup.world.url}${path}`, { headers: { Authorization: `Bearer ${setup.world.secret}` } })).text()
     const writeExports = async () => {
       const text = await fetchText(`/v1/audit/export?roomId=${roomId}`)
-      const genuine = join(setup.world.folder, 'genuine.ndjson')
-      const forged = join(setup.world.folder, 'forged.ndjson')
+      const genuine = join(setup.world.directory, 'genuine.ndjson')
+      const forged = join(setup.world.directory, 'forged.ndjson')
       await writeFile(genuine, text)
       await writeFile(forged, text.replace('"to":"carla"', '"to":"mallory"'))
       return { genuine, forged }
@@ -275,7 +273,7 @@ needing(['chromium'], 'the Audit page', () => {
 
     it('verifies exports in the offline verifier page without network requests, whether it is opened from disk or from the service', async () => {
       const { genuine, forged } = await writeExports()
-      const file = join(setup.world.folder, 'verify.html')
+      const file = join(setup.world.directory, 'verify.html')
       await writeFile(file, await (await fetch(`${setup.world.url}/verify.html`)).text())
       for (const url of [pathToFileURL(file).href, `${setup.world.url}/verify.html`]) {
         const page = await setup.browser.open()

@@ -3,8 +3,8 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../libs/platform/test/support/issuer.js'
-import { needing, pathOf } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { getSubmitButton, openConsole } from './console.js'
@@ -48,7 +48,7 @@ const startProxy = async (getTargetUrl: () => string) => {
   }
 }
 
-needing(['chromium'], 'the console under a base path', () => {
+withRequiredPrograms(['chromium'], 'the console under a base path', () => {
   describe('the console behind a proxy that strips a base path', () => {
     let browser: TestBrowser
     let world: World
@@ -56,7 +56,7 @@ needing(['chromium'], 'the console under a base path', () => {
     let proxy: Awaited<ReturnType<typeof startProxy>>
     beforeAll(async () => {
       issuer = await startIssuer()
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       proxy = await startProxy(() => world.url)
       world = await createWorld({ PUBLIC_URL: proxy.url, OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...oidcClientEnv })
     })
@@ -81,7 +81,7 @@ needing(['chromium'], 'the console under a base path', () => {
       const trail = page.getByRole('region', { name: 'Owner trail' })
       await trail.getByText('anna').first().waitFor()
       // The page learns of this change through the event stream.
-      await stepsIn(world).giveTo('below', 'ben').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(world).changeOwner('below', 'ben').set('Prefer', 'wait=10').expect(200)
       await trail.getByText('ben').first().waitFor()
 
       await page.getByRole('link', { name: 'Audit', exact: true }).click()
@@ -109,7 +109,7 @@ needing(['chromium'], 'the console under a base path', () => {
       await page.goto(`${proxy.url}/docs`)
       await page.getByText('/v1/rooms', { exact: true }).first().waitFor()
       expect(await page.locator('.servers option').first().textContent()).toContain(proxy.url)
-      const { headers } = await stepsIn(world).giveTo('below', 'carla')
+      const { headers } = await createRoomSteps(world).changeOwner('below', 'carla')
       expect(headers['location']).toMatch(`${proxy.url}/v1/operations/`)
       expect(proxy.elsewhere).toEqual([])
     })

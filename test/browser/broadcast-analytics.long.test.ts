@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
-import { codeOf, startForeign } from '../support/how-to.js'
-import { needing } from '../support/needing.js'
+import { readCodeBlock, startExternalProgram } from '../support/documented-programs.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 type CsvRow = Readonly<Record<string, string>>
@@ -158,7 +158,7 @@ const analyticsCases: readonly AnalyticsCase[] = [
   },
 ]
 
-needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
+withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
   const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true' })
   let directory: string
   let csvRows: readonly CsvRow[]
@@ -191,8 +191,8 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
     csvRows = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
-    await writeFile(join(directory, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
-    await startForeign('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
+    await writeFile(join(directory, 'load.sh'), await readCodeBlock('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
+    await startExternalProgram('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
     execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
 
     page = await openConsole(browser, world, '/broadcasts')

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
@@ -18,7 +18,7 @@ const readSeconds = async (table: Locator): Promise<number[]> => {
 }
 const parseNumber = (text: string): number => Number(text.replace('–', '0').replaceAll(',', ''))
 
-needing(['chromium'], 'broadcasts and room lists in the console', () => {
+withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', () => {
   describe('the console, when listing broadcasts and rooms', () => {
     const setup = setUpBrowserAndService()
     let page: Page

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Request } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const toKilobytes = (bytes: number): number => bytes / 1000
@@ -15,7 +15,7 @@ it('keeps the whole console bundle under 450 KB gzipped', () => {
   expect(toKilobytes(size)).toBeLessThan(450)
 })
 
-needing(['chromium'], "the console's initial download", () => {
+withRequiredPrograms(['chromium'], "the console's initial download", () => {
   describe("the console's initial download", () => {
     const setup = setUpBrowserAndService()
 

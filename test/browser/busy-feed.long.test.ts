@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
@@ -7,7 +7,7 @@ const eventCount = 300
 const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
-needing(['chromium'], 'the console with a busy feed', () => {
+withRequiredPrograms(['chromium'], 'the console with a busy feed', () => {
   describe('the console under a high event rate', () => {
     const setup = setUpBrowserAndService()
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import type { AxeResults } from 'axe-core'
 import type { Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect } from 'vitest'
-import { pathOf } from '../support/needing.js'
+import { findProgramPath } from '../support/required-programs.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
@@ -12,7 +12,7 @@ export const setUpBrowserAndService = (
 ): { readonly browser: TestBrowser; readonly world: World } => {
   const setup = {} as { browser: TestBrowser; world: World }
   beforeAll(async () => {
-    setup.browser = await startBrowser(pathOf('chromium')!)
+    setup.browser = await startBrowser(findProgramPath('chromium')!)
     setup.world = await createWorld(...settings)
   })
   afterAll(async () => {

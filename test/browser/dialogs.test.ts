@@ -1,15 +1,15 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
-import { stepsIn } from '../support/steps.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'console dialogs', () => {
+withRequiredPrograms(['chromium'], 'console dialogs', () => {
   describe('a console dialog', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {
-      await stepsIn(setup.world).create('asked').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(setup.world).create('asked').set('Prefer', 'wait=10').expect(200)
     })
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
@@ -59,15 +59,15 @@ needing(['chromium'], 'console dialogs', () => {
     })
 
     it('requires confirmation if the room changed while the dialog was open', async () => {
-      const { giveTo, room } = stepsIn(setup.world)
+      const { changeOwner, getRoom } = createRoomSteps(setup.world)
       const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
       await button(page, 'Change owner').click()
       await page.getByLabel('New owner').fill('carla')
-      await giveTo('asked', 'ben').set('Prefer', 'wait=10').expect(200)
+      await changeOwner('asked', 'ben').set('Prefer', 'wait=10').expect(200)
       await getSubmitButton(page).click()
       await page.getByText('The room changed while you were editing').waitFor()
       await page.getByText('Its owner is now ben').waitFor()
-      expect((await room('asked')).owner).toBe('ben')
+      expect((await getRoom('asked')).owner).toBe('ben')
       await button(page, 'Continue anyway').click()
       await getSubmitButton(page).click()
       await page.getByText('The owner is carla.').waitFor()
@@ -97,17 +97,17 @@ needing(['chromium'], 'console dialogs', () => {
     })
 
     it('transfers several rooms with one reason and shows the outcome of each', async () => {
-      const { act, faults } = stepsIn(setup.world)
+      const { actAtVendor, setFaults } = createRoomSteps(setup.world)
       const listLiveBroadcasts = async () => (await setup.world.api('get', '/v1/broadcasts?owner=tired&status=live')).body.items
       const rooms = ['shift-1', 'shift-2', 'shift-3']
       for (const roomId of rooms) {
-        await act('create', roomId, { account: 'tired' })
+        await actAtVendor('create', roomId, { account: 'tired' })
       }
       await eventually(listLiveBroadcasts, (items) => items.length === rooms.length)
       // Destroy one room at the vendor without the ledger being notified.
-      await faults({ drop: 1 })
-      await act('dissolve', 'shift-3', { account: 'tired' })
-      await faults()
+      await setFaults({ drop: 1 })
+      await actAtVendor('dissolve', 'shift-3', { account: 'tired' })
+      await setFaults()
       const page = await openConsole(setup.browser, setup.world, '/accounts/tired')
       const ownedRooms = page.getByRole('region', { name: 'Rooms owned now' })
       await ownedRooms.getByRole('checkbox', { name: 'shift-3' }).waitFor()

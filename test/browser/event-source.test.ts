@@ -1,27 +1,27 @@
 import type { Request } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { roomEventTypes } from '#room'
-import { codeOf } from '../support/how-to.js'
+import { readCodeBlock } from '../support/documented-programs.js'
 import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.js'
-import { needing, pathOf } from '../support/needing.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { openEventSource, readEventSourceState } from './event-source-client.js'
 
-const readExample = () => codeOf('docs/how-to/consume-the-feed.md', 'new EventSource')
+const readExample = () => readCodeBlock('docs/how-to/consume-the-feed.md', 'new EventSource')
 
 it('uses an existing event type in the documented EventSource example', async () => {
   const [, type] = /room-ledger\.(\w+)/.exec(await readExample()) ?? []
   expect(roomEventTypes).toContain(type)
 })
 
-needing(['chromium'], "the feed in a browser's EventSource", () => {
+withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => {
   describe('the feed in a cross-origin EventSource', () => {
     let browser: TestBrowser
     let world: World
     let proxy: TcpProxy
     beforeAll(async () => {
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       world = await createWorld({ CORS_ORIGINS: browser.origin, EVENTS_KEY_IN_QUERY: 'allow' })
       proxy = await startTcpProxy(() => world.url)
     })
@@ -60,7 +60,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
       await writeEvents(5)
       await expectAllReceived()
 
-      proxy.cut()
+      proxy.resetConnections()
       await writeEvents(5)
       await expectAllReceived()
 
@@ -82,7 +82,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
         ({ state }) => state === 1,
       )
       const before = await readStoredEventIds()
-      proxy.cut()
+      proxy.resetConnections()
       await writeEvents(5)
       const missedIds = (await readStoredEventIds()).slice(before.length)
       await eventually(

@@ -65,12 +65,12 @@ export const createTimedDriver = (page: Page) => {
       }
     },
     /** Selects a local file, which counts as one click. */
-    choose: (target: Locator, file: string): Promise<void> => {
+    chooseFile: (target: Locator, file: string): Promise<void> => {
       counts.clicks += 1
       return wait(target.setInputFiles(file))
     },
-    see: (target: Locator): Promise<void> => wait(target.waitFor()),
-    spent: () => ({ ...counts, seconds: counts.clicks * secondsPer.click + counts.keys * secondsPer.key }),
+    waitFor: (target: Locator): Promise<void> => wait(target.waitFor()),
+    getTotals: () => ({ ...counts, seconds: counts.clicks * secondsPer.click + counts.keys * secondsPer.key }),
   }
 }
 export type TimedDriver = ReturnType<typeof createTimedDriver>

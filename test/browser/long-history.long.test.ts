@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
@@ -9,7 +9,7 @@ const entryCount = 600
 const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
-needing(['chromium'], 'a room with a long history', () => {
+withRequiredPrograms(['chromium'], 'a room with a long history', () => {
   describe(`the page of a room with ${entryCount} successive owners`, () => {
     const setup = setUpBrowserAndService()
     let page: Page

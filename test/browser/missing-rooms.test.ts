@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { eventually } from '../support/world.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'missing rooms on the Health page', () => {
+withRequiredPrograms(['chromium'], 'missing rooms on the Health page', () => {
   describe('the Health page, when rooms are missing at the vendor', () => {
     const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
     it('asks for confirmation before marking 60 missing rooms as destroyed, shows progress, and warns about missing callbacks', async () => {
       const { world, browser } = setup
-      const { act, faults } = stepsIn(world)
+      const { actAtVendor, setFaults } = createRoomSteps(world)
       const rooms = Array.from({ length: 60 }, (_, n) => `gone-${n}`)
       const countActive = async (): Promise<number> => (await world.api('get', '/v1/rooms?status=active&limit=500')).body.items.length
       for (const roomId of rooms) {
-        await act('create', roomId)
+        await actAtVendor('create', roomId)
       }
       await eventually(async () => (await countActive()) === rooms.length)
-      await faults({ drop: 1 })
+      await setFaults({ drop: 1 })
       for (const roomId of rooms) {
-        await act('dissolve', roomId)
+        await actAtVendor('dissolve', roomId)
       }
       await world.restart({ RECONCILE_RATE: '1' })
 

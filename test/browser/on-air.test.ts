@@ -1,8 +1,14 @@
 import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { createBody, destroyBody, memberBody, seatsBody, sendCallbacks } from '../support/on-air-steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../support/on-air-steps.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 const today = Date.now() - (Date.now() % 86_400_000)
@@ -15,7 +21,7 @@ const readRows = async (table: Locator): Promise<string[][]> => {
   return table.locator('tbody tr').evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)))
 }
 
-needing(['chromium'], 'time on air in the console', () => {
+withRequiredPrograms(['chromium'], 'time on air in the console', () => {
   describe('the console, when showing time on air', () => {
     const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
     let page: Page
@@ -26,17 +32,17 @@ needing(['chromium'], 'time on air in the console', () => {
       await sendCallbacks(
         setup.world,
         // The first broadcast runs past midnight. The co-host loses his connection, and the host leaves 30 minutes before the room closes.
-        createBody('show', 'anna', atMinute(-20)),
-        seatsBody('show', { 0: 'anna' }, atMinute(-20)),
-        seatsBody('show', { 1: 'ben' }, atMinute(10)),
-        memberBody('show', 'HeartbeatInterrupt', ['ben'], atMinute(30)),
-        seatsBody('show', { 0: null }, atMinute(40)),
-        { ...destroyBody('show', atMinute(70)), EventType: 'DestroyBySystem' },
-        createBody('show', 'anna', atMinute(100)),
-        seatsBody('show', { 0: 'anna' }, atMinute(100)),
-        destroyBody('show', atMinute(110)),
-        createBody('no-seats', 'carl', atMinute(200)),
-        destroyBody('no-seats', atMinute(245)),
+        buildCreateCallback('show', 'anna', atMinute(-20)),
+        buildSeatsCallback('show', { 0: 'anna' }, atMinute(-20)),
+        buildSeatsCallback('show', { 1: 'ben' }, atMinute(10)),
+        buildMemberCallback('show', 'HeartbeatInterrupt', ['ben'], atMinute(30)),
+        buildSeatsCallback('show', { 0: null }, atMinute(40)),
+        { ...buildDestroyCallback('show', atMinute(70)), EventType: 'DestroyBySystem' },
+        buildCreateCallback('show', 'anna', atMinute(100)),
+        buildSeatsCallback('show', { 0: 'anna' }, atMinute(100)),
+        buildDestroyCallback('show', atMinute(110)),
+        buildCreateCallback('no-seats', 'carl', atMinute(200)),
+        buildDestroyCallback('no-seats', atMinute(245)),
       )
       page = await openConsole(setup.browser, setup.world)
     })

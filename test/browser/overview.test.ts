@@ -1,24 +1,24 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { eventually } from '../support/eventually.js'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the overview, feed, and event pages', () => {
+withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => {
   describe('the console', () => {
     const setup = setUpBrowserAndService()
     const region = (page: Page, name: string) => page.getByRole('region', { name })
     beforeAll(async () => {
-      const { create, giveTo, faults, act, reconcile } = stepsIn(setup.world)
+      const { create, changeOwner, setFaults, actAtVendor, reconcile } = createRoomSteps(setup.world)
       await create('stage', { roomName: 'Main stage' }).set('Prefer', 'wait=10').expect(200)
-      await giveTo('stage', 'ben').set('Prefer', 'wait=10').expect(200)
-      await faults({ drop: 1 })
-      await act('transferOwner', 'stage', { account: 'ben', newOwner: 'carla' })
+      await changeOwner('stage', 'ben').set('Prefer', 'wait=10').expect(200)
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', 'stage', { account: 'ben', newOwner: 'carla' })
       await reconcile('stage').expect(200)
-      await faults({ failWith: 100002, commands: ['change_room_owner'] })
-      await giveTo('stage', 'dora').expect(422)
-      await faults()
+      await setFaults({ failWith: 100002, commands: ['change_room_owner'] })
+      await changeOwner('stage', 'dora').expect(422)
+      await setFaults()
       await eventually(async () => (await setup.world.api('get', '/v1/operations?status=rejected')).body.items.length === 1)
     })
 
@@ -37,7 +37,7 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       for (const [link, path] of links) {
         expect(await link.getAttribute('href')).toContain(path)
       }
-      await stepsIn(setup.world).create('second').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(setup.world).create('second').set('Prefer', 'wait=10').expect(200)
       await page.getByRole('link', { name: /^Live now 2 / }).waitFor()
       await page.getByRole('link', { name: /^Failed operations 1 / }).click()
       await page.getByRole('row', { name: /dora.*rejected/ }).waitFor()
@@ -55,7 +55,7 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
       await page.getByText('A check with the vendor found that carla had become the owner.').waitFor()
       await page.getByRole('button', { name: 'Pause' }).click()
-      await stepsIn(setup.world).act('transferOwner', 'stage', { account: 'carla', newOwner: 'emil' })
+      await createRoomSteps(setup.world).actAtVendor('transferOwner', 'stage', { account: 'carla', newOwner: 'emil' })
       await page.getByText('Paused, 1 event waiting').waitFor()
       const rows = page.getByRole('table', { name: 'Recent events' }).locator('tbody tr')
       expect(await rows.count()).toBe(2)

@@ -1,14 +1,14 @@
 import { readFile } from 'node:fs/promises'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'personal data in the console', () => {
+withRequiredPrograms(['chromium'], 'personal data in the console', () => {
   describe('the console, when handling personal data', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {
-      const { create, destroy } = stepsIn(setup.world)
+      const { create, destroy } = createRoomSteps(setup.world)
       await create('gone', { owner: 'frank' }).set('Prefer', 'wait=10').expect(200)
       await destroy('gone').set('Prefer', 'wait=10').expect(200)
       await create('talk', { owner: 'gina', roomName: 'A frank talk' }).set('Prefer', 'wait=10').expect(200)
@@ -40,7 +40,7 @@ needing(['chromium'], 'personal data in the console', () => {
     })
 
     it('previews where the account is mentioned, and erases it only after the user types its ID and clicks the submit button', async () => {
-      const { room } = stepsIn(setup.world)
+      const { getRoom } = createRoomSteps(setup.world)
       const { page, dialog } = await openDialog('frank')
       const erasures: string[] = []
       page.on('request', (request) => request.url().endsWith('/v1/erasures') && erasures.push(request.postData()!))
@@ -62,7 +62,7 @@ needing(['chromium'], 'personal data in the console', () => {
       await getSubmitButton(page).click()
       await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
       expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', reason: 'The final reason' }])
-      expect([(await room('gone')).owner, (await room('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
+      expect([(await getRoom('gone')).owner, (await getRoom('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
     })
   })
 })

@@ -1,18 +1,18 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const width = 390
 
-needing(['chromium'], 'the console on a phone', () => {
+withRequiredPrograms(['chromium'], 'the console on a phone', () => {
   describe('the console on a phone', () => {
     const setup = setUpBrowserAndService()
     let page: Page
     const open = (path: string) => page.goto(setup.world.url + path)
     beforeAll(async () => {
-      await stepsIn(setup.world).create('stage').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(setup.world).create('stage').set('Prefer', 'wait=10').expect(200)
       page = await openConsole(setup.browser, setup.world, '/keys')
       await page.setViewportSize({ width, height: 844 })
     })

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { pathOf } from '../support/needing.js'
+import { findProgramPath } from '../support/required-programs.js'
 import { runProgram } from '../support/program.js'
 import { startBrowser } from './browser.js'
 import { setup as build } from './build-console.js'
@@ -15,8 +15,8 @@ const roomId = 'morning-show'
 const dataDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-pictures-'))
 await build()
 const program = runProgram(['serve'], { PORT: '0', DATA_DIR: dataDirectory, RECONCILE_RATE: '0' }, dataDirectory, process.cwd())
-const [, url, key] = await program.shows(/^Open (http.+)\/#key=(.+)$/m)
-const [, sandboxUrl] = await program.shows(/^ +Sandbox +(\S+)/m)
+const [, url, key] = await program.waitForOutput(/^Open (http.+)\/#key=(.+)$/m)
+const [, sandboxUrl] = await program.waitForOutput(/^ +Sandbox +(\S+)/m)
 
 const send = async (method: string, targetUrl: string, body: object): Promise<void> => {
   const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${key}`, Prefer: 'wait=5' }
@@ -41,7 +41,7 @@ await transferOwner('emil', 'anna')
 await pause(4_000)
 
 await mkdir(outputDirectory, { recursive: true })
-const browser = await startBrowser(pathOf('chromium')!)
+const browser = await startBrowser(findProgramPath('chromium')!)
 const page = await browser.open()
 await page.addInitScript(`localStorage.preferences = '{"language":"en","zone":"local"}'`)
 await page.goto(`${url}/#key=${key}`)

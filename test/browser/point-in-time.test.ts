@@ -1,21 +1,21 @@
 import type { Locator } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the point-in-time view', () => {
+withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
   describe('the point-in-time view of a room with two ended broadcasts', () => {
     const setup = setUpBrowserAndService()
     /** When the first broadcast ended. */
     let endedAt: string
     beforeAll(async () => {
-      const { create, giveTo, destroy, room } = stepsIn(setup.world)
+      const { create, changeOwner, destroy, getRoom } = createRoomSteps(setup.world)
       const confirm = (request: ReturnType<typeof create>) => request.set('Prefer', 'wait=10').expect(200)
       await confirm(create('twice'))
-      await confirm(giveTo('twice', 'ben'))
+      await confirm(changeOwner('twice', 'ben'))
       await confirm(destroy('twice'))
-      endedAt = (await room('twice')).destroyedAt
+      endedAt = (await getRoom('twice')).destroyedAt
       await confirm(create('twice', { owner: 'carla' }))
       await confirm(destroy('twice'))
     })
@@ -75,12 +75,12 @@ needing(['chromium'], 'the point-in-time view', () => {
     })
 
     it('shows a time range for a change that was found by reconciliation', async () => {
-      const { create, act, faults, reconcile } = stepsIn(setup.world)
+      const { create, actAtVendor, setFaults, reconcile } = createRoomSteps(setup.world)
       await create('found').set('Prefer', 'wait=10').expect(200)
-      await faults({ drop: 1 })
-      await act('transferOwner', 'found', { newOwner: 'ben' })
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', 'found', { newOwner: 'ben' })
       await reconcile('found').expect(200)
-      await faults()
+      await setFaults()
       const page = await openConsole(setup.browser, setup.world, '/rooms/found')
       const change = page.getByRole('table', { name: 'History' }).getByRole('row', { name: 'Owner changed' })
       expect(await change.innerText()).toMatch(/between .+ and /)

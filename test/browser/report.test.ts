@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import type { AxeResults } from 'axe-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the printable audit report', () => {
+withRequiredPrograms(['chromium'], 'the printable audit report', () => {
   describe('the printable report of a room with three owners', () => {
     const setup = setUpBrowserAndService()
     beforeAll(async () => {

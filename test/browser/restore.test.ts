@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { auditStepsIn } from '../support/audit-steps.js'
-import { freePort } from '../support/free-port.js'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { createAuditSteps } from '../support/audit-steps.js'
+import { findFreePort } from '../support/free-port.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the console after a restore', () => {
+withRequiredPrograms(['chromium'], 'the console after a restore', () => {
   describe('the console after a restore', () => {
     const directory = mkdtempSync(join(tmpdir(), 'room-ledger-console-restore-'))
     const env = { AUDIT_CHECKPOINT_SINK: join(directory, 'sink') }
@@ -18,13 +18,13 @@ needing(['chromium'], 'the console after a restore', () => {
     it('reports that signing has stopped, lets an administrator acknowledge the restore, and then lists the restore', async () => {
       const { world, browser } = setup
       // The browser saves its checkpoint per origin, so the port must survive the restore.
-      const samePort = { PORT: String(await freePort()) }
+      const samePort = { PORT: String(await findFreePort()) }
       await world.restart(samePort)
-      const { create, giveTo } = stepsIn(world)
-      const audit = auditStepsIn(world, env)
+      const { create, changeOwner } = createRoomSteps(world)
+      const audit = createAuditSteps(world, env)
       await create('show').set('Prefer', 'wait=10').expect(200)
       expect(await audit.run(['backup', join(directory, 'backup')])).toMatchObject({ code: 0 })
-      await giveTo('show', 'ben').set('Prefer', 'wait=10').expect(200)
+      await changeOwner('show', 'ben').set('Prefer', 'wait=10').expect(200)
       await audit.signCheckpoint()
       const earlierVisit = await openConsole(browser, world, '/audit/integrity')
       await earlierVisit.getByText('This browser has saved the checkpoint').waitFor()

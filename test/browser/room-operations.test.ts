@@ -1,12 +1,12 @@
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { isAll } from '../support/random-cases.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { isFullTestRun } from '../support/random-cases.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 import { createKeyboardDriver, mouseDriver, type InputDriver } from './input-drivers.js'
 
-needing(['chromium'], 'room operations in the console', () => {
+withRequiredPrograms(['chromium'], 'room operations in the console', () => {
   describe('the console, when managing rooms', () => {
     const setup = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '1000' })
 
@@ -18,11 +18,11 @@ needing(['chromium'], 'room operations in the console', () => {
       ['only the keyboard', createKeyboardDriver],
       ['a mouse', () => mouseDriver],
     ] as const
-    it.each(isAll ? drivers : drivers.slice(0, 1))(
+    it.each(isFullTestRun ? drivers : drivers.slice(0, 1))(
       'lets an operator find, change, and destroy a room with %s',
       async (name, createDriver) => {
         const roomId = `day-${name.length}`
-        const { create, act, faults } = stepsIn(setup.world)
+        const { create, actAtVendor, setFaults } = createRoomSteps(setup.world)
         await create(roomId, { roomName: `Evening ${name}` })
           .set('Prefer', 'wait=10')
           .expect(200)
@@ -65,17 +65,17 @@ needing(['chromium'], 'room operations in the console', () => {
         await page.getByText('The owner is ben').waitFor()
 
         // Lose a callback, then recover the change by checking with the vendor.
-        await faults({ drop: 1 })
-        await act('transferOwner', roomId, { account: 'ben', newOwner: 'carla' })
+        await setFaults({ drop: 1 })
+        await actAtVendor('transferOwner', roomId, { account: 'ben', newOwner: 'carla' })
         await driver.press(button(page, 'Check with the vendor'))
         await page.getByText('The vendor had newer data').waitFor()
         await page.getByText('The owner is carla').waitFor()
 
         // Retry a command that the vendor accepted but did not apply.
-        await faults({ acceptWithoutEffect: 1, commands: ['change_room_owner'] })
+        await setFaults({ acceptWithoutEffect: 1, commands: ['change_room_owner'] })
         await submitDialog('Change owner', { 'New owner': 'dora' })
         await waitForStatus(page, 'The vendor returned OK but did not apply the change.')
-        await faults()
+        await setFaults()
         await driver.press(page.getByRole('status').getByRole('button', { name: 'Try again' }))
         await driver.press(page.getByRole('dialog').getByRole('button', { name: 'Change owner' }))
         await page.getByText('The owner is dora').waitFor()
@@ -91,7 +91,7 @@ needing(['chromium'], 'room operations in the console', () => {
     )
 
     it("updates seven open tabs despite the browser's limit of six connections per host", async () => {
-      const { create, giveTo } = stepsIn(setup.world)
+      const { create, changeOwner } = createRoomSteps(setup.world)
       await create('watched').set('Prefer', 'wait=10').expect(200)
       const firstPage = await openConsole(setup.browser, setup.world, '/rooms/watched')
       const otherPages = await Promise.all(Array.from({ length: 6 }, () => firstPage.context().newPage()))
@@ -99,7 +99,7 @@ needing(['chromium'], 'room operations in the console', () => {
       const pages = [firstPage, ...otherPages]
       const waitForTextOnAllPages = (text: string) => Promise.all(pages.map((page) => page.getByText(text).waitFor()))
       await waitForTextOnAllPages('The owner is anna.')
-      await giveTo('watched', 'ben').set('Prefer', 'wait=10').expect(200)
+      await changeOwner('watched', 'ben').set('Prefer', 'wait=10').expect(200)
       await waitForTextOnAllPages('The owner is ben.')
       await Promise.all(pages.map((page) => page.close()))
     })

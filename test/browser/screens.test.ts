@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { isAll } from '../support/random-cases.js'
-import { needing, pathOf } from '../support/needing.js'
+import { isFullTestRun } from '../support/random-cases.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { startReceiver } from '../support/receiver.js'
-import { stepsIn } from '../support/steps.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, openConsole } from './console.js'
@@ -41,27 +41,27 @@ const variants = [
   { width: 1440, scheme: 'dark', language: 'en' },
   { width: 390, scheme: 'light', language: 'en' },
   { width: 1440, scheme: 'light', language: 'zh' },
-].slice(0, isAll ? undefined : 2) as readonly { width: number; scheme: 'light' | 'dark'; language: string }[]
+].slice(0, isFullTestRun ? undefined : 2) as readonly { width: number; scheme: 'light' | 'dark'; language: string }[]
 
-needing(['chromium'], 'console pages', () => {
+withRequiredPrograms(['chromium'], 'console pages', () => {
   describe('every console page', () => {
     let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     beforeAll(async () => {
       await mkdir(screenshotDirectory, { recursive: true })
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '200', DELIVERY_ALLOW: '127.0.0.1' })
       receiver = await startReceiver(({ body }) => (body.includes('karaoke') ? 500 : 204))
       await world.api('put', '/v1/webhooks/analytics').send({ url: receiver.url, from: 'start' }).expect(201)
-      const { create, giveTo, act, faults, reconcile, update } = stepsIn(world)
+      const { create, changeOwner, actAtVendor, setFaults, reconcile, update } = createRoomSteps(world)
       await create(roomId, { roomName: 'The evening show', reason: 'new season' }).set('Prefer', 'wait=10').expect(200)
       await create('karaoke', { roomName: 'Karaoke all night', owner: 'carla' }).set('Prefer', 'wait=10').expect(200)
-      await giveTo(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
-      await faults({ drop: 1 })
-      await act('transferOwner', roomId, { account: 'ben', newOwner: 'dora' })
-      await faults()
-      await act('transferOwner', roomId, { account: 'dora', newOwner: 'emil' })
+      await changeOwner(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', roomId, { account: 'ben', newOwner: 'dora' })
+      await setFaults()
+      await actAtVendor('transferOwner', roomId, { account: 'dora', newOwner: 'emil' })
       await reconcile(roomId).expect(200)
       await update(roomId, { notice: 'On air at seven' }).set('Prefer', 'wait=10').expect(200)
       await world.callback({ what: 'nobody knows' }, { command: 'Live.CallbackAfterSomethingNew' }).expect(200)
@@ -92,7 +92,7 @@ needing(['chromium'], 'console pages', () => {
             () => page.locator('.loading').count(),
             (count) => count === 0,
           )
-          if (isAll) {
+          if (isFullTestRun) {
             await page.screenshot({ path: `${screenshotDirectory}/${name}-${width}-${scheme}-${language}.png`, fullPage: true })
           }
           await expectAccessible(page)

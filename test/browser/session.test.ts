@@ -1,18 +1,18 @@
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../libs/platform/test/support/issuer.js'
-import { needing, pathOf } from '../support/needing.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
-needing(['chromium'], 'browser sessions', () => {
+withRequiredPrograms(['chromium'], 'browser sessions', () => {
   describe('a browser session', () => {
     let browser: TestBrowser
     let world: World
     let issuer: Awaited<ReturnType<typeof startIssuer>>
     beforeAll(async () => {
       issuer = await startIssuer()
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       world = await createWorld({ OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...oidcClientEnv })
     })
     afterAll(async () => {

@@ -1,8 +1,8 @@
 import { describe, it } from 'vitest'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'signing in to the console', () => {
+withRequiredPrograms(['chromium'], 'signing in to the console', () => {
   describe("the console's sign-in flow", () => {
     const setup = setUpBrowserAndService()
 

@@ -4,9 +4,9 @@ import type { Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
 import { eventually } from '../support/eventually.js'
-import { needing } from '../support/needing.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { startReceiver } from '../support/receiver.js'
-import { stepsIn } from '../support/steps.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 import { createTimedDriver, type TimedDriver } from './input-drivers.js'
 
@@ -25,7 +25,7 @@ const buildBroadcastLines = (roomId: string, owner: string, startedAt: number, i
   return isLive ? [createLine] : [createLine, buildLine('DestroyRoom', startedAt + 3_600_000, { RoomId: roomId })]
 }
 
-needing(['chromium'], 'common console tasks', () => {
+withRequiredPrograms(['chromium'], 'common console tasks', () => {
   describe('a user who starts from the room list', () => {
     const setup = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
     let page: Page
@@ -44,22 +44,22 @@ needing(['chromium'], 'common console tasks', () => {
         ).flat(),
       ]
       await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)
-      const { create, giveTo, faults, act, reconcile } = stepsIn(world)
+      const { create, changeOwner, setFaults, actAtVendor, reconcile } = createRoomSteps(world)
       await create('maya-now', { roomName: 'Maya tonight', owner: 'maya' }).set('Prefer', 'wait=10').expect(200)
       await create('gap').set('Prefer', 'wait=10').expect(200)
-      await faults({ drop: 1 })
-      await act('transferOwner', 'gap', { newOwner: 'ben' })
+      await setFaults({ drop: 1 })
+      await actAtVendor('transferOwner', 'gap', { newOwner: 'ben' })
       await reconcile('gap').expect(200)
-      await faults({ failWith: 100002, commands: ['change_room_owner'] })
-      await giveTo('gap', 'carla').expect(422)
-      await faults()
+      await setFaults({ failWith: 100002, commands: ['change_room_owner'] })
+      await changeOwner('gap', 'carla').expect(422)
+      await setFaults()
       await eventually(
         async () => (await world.api('get', '/v1/search?q=maya')).body.rooms,
         (rooms) => rooms?.[0]?.roomId === 'maya-now',
       )
       const headers = { Authorization: `Bearer ${world.secret}` }
       const response = await fetch(`${world.url}/v1/audit/export?roomId=open-stage`, { headers })
-      await writeFile(join(world.folder, 'export.ndjson'), await response.text())
+      await writeFile(join(world.directory, 'export.ndjson'), await response.text())
       page = await openConsole(browser, world)
     })
     afterAll(async () => {
@@ -71,10 +71,12 @@ needing(['chromium'], 'common console tasks', () => {
     const button = (name: string) => page.getByRole('button', { name, exact: true })
     const status = (text: string | RegExp): Locator => page.getByRole('status').getByText(text).first()
 
-    const openMayasRoom = async ({ type, see }: TimedDriver) => {
+    const openMayasRoom = async ({ type, waitFor }: TimedDriver) => {
       await type('/maya')
       // The first suggestion is the account, and the second is the room.
-      await see(page.getByRole('list', { name: 'Suggestions' }).getByRole('listitem').nth(1).getByRole('link', { name: 'Maya tonight' }))
+      await waitFor(
+        page.getByRole('list', { name: 'Suggestions' }).getByRole('listitem').nth(1).getByRole('link', { name: 'Maya tonight' }),
+      )
       await type('↓↓\n')
     }
 
@@ -84,94 +86,94 @@ needing(['chromium'], 'common console tasks', () => {
         8,
         async (driver) => {
           await openMayasRoom(driver)
-          await driver.see(page.getByText('The owner is maya.'))
+          await driver.waitFor(page.getByText('The owner is maya.'))
         },
       ],
       "change a room's owner": [
         1,
         23,
         async (driver) => {
-          const { click, type, see } = driver
+          const { click, type, waitFor } = driver
           await openMayasRoom(driver)
           await click(button('Change owner'))
           await type('ben\tharassment\n')
-          await see(status('confirmed'))
-          await see(page.getByText('The owner is ben.'))
+          await waitFor(status('confirmed'))
+          await waitFor(page.getByText('The owner is ben.'))
         },
       ],
       'see why a command failed': [
         1,
         0,
-        async ({ click, see }) => {
+        async ({ click, waitFor }) => {
           await click(link('Operations'))
-          await see(page.getByRole('row', { name: /Change owner.*carla.*rejected.*100002/ }))
+          await waitFor(page.getByRole('row', { name: /Change owner.*carla.*rejected.*100002/ }))
         },
       ],
       'see whether callbacks arrive': [
         1,
         0,
-        async ({ click, see }) => {
+        async ({ click, waitFor }) => {
           await click(link('Callbacks'))
-          await see(page.getByText(/\([1-9]\d* in the last 5 minutes\)/))
+          await waitFor(page.getByText(/\([1-9]\d* in the last 5 minutes\)/))
         },
       ],
       'count the rooms that an account owned last week': [
         1,
         6,
-        async ({ click, type, see }) => {
+        async ({ click, type, waitFor }) => {
           await type('/lena\n')
           await click(button('Previous calendar week'))
-          await see(page.getByRole('region', { name: 'Summary' }).getByText('41', { exact: true }).first())
+          await waitFor(page.getByRole('region', { name: 'Summary' }).getByText('41', { exact: true }).first())
         },
       ],
       'find out who owned a room at a given time': [
         1,
         23,
-        async ({ click, type, see }) => {
+        async ({ click, type, waitFor }) => {
           await type('/open\n')
           await click(page.getByLabel('At', { exact: true }))
           await type(`${new Date(now - 3 * dayMs).toISOString().slice(0, 10)} 17:20\n`)
-          await see(page.getByText(/17:20:00 UTC, the owner was dora\.$/))
+          await waitFor(page.getByText(/17:20:00 UTC, the owner was dora\.$/))
         },
       ],
       'verify an export': [
         2,
         0,
-        async ({ click, choose, see }) => {
+        async ({ click, chooseFile, waitFor }) => {
           await click(link('Audit'))
-          await choose(page.getByLabel('Export to verify'), join(setup.world.folder, 'export.ndjson'))
-          await see(page.getByText(/^Verified/))
+          await chooseFile(page.getByLabel('Export to verify'), join(setup.world.directory, 'export.ndjson'))
+          await waitFor(page.getByText(/^Verified/))
         },
       ],
       'review an anomaly': [
         3,
         17,
-        async ({ click, type, see }) => {
+        async ({ click, type, waitFor }) => {
           const { open } = (await setup.world.api('get', '/v1/audit/anomalies/open?routine=false')).body
           await click(link(/to review$/))
           await click(page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox').first())
           await click(page.getByLabel('Review note'))
           await type('network was down\n')
-          await see(link(`${open - 1} anomalies to review`))
+          await waitFor(link(`${open - 1} anomalies to review`))
         },
       ],
       'create and test a webhook': [
         3,
         34,
-        async ({ click, type, see }) => {
+        async ({ click, type, waitFor }) => {
           await click(link('Webhooks'))
           await click(button('Create webhook'))
           await type(`crm\t${receiver.url}\n`)
           await click(button('Send test event'))
-          await see(status('Delivered'))
+          await waitFor(status('Delivered'))
         },
       ],
       'see whether the service is healthy': [
         1,
         0,
-        async ({ click, see }) => {
+        async ({ click, waitFor }) => {
           await click(link('Health'))
-          await see(status('Running, but callbacks are missing'))
+          await waitFor(status('Running, but callbacks are missing'))
         },
       ],
     }
@@ -181,10 +183,10 @@ needing(['chromium'], 'common console tasks', () => {
       await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
       const driver = createTimedDriver(page)
       await perform(driver)
-      const { seconds, waited } = driver.spent()
+      const { seconds, waited } = driver.getTotals()
       totalSeconds += seconds + waited
       report.push(`${(seconds + waited).toFixed(1).padStart(5)} s (${waited.toFixed(1)} s waiting for the page): ${name}`)
-      expect(driver.spent()).toMatchObject({ clicks, keys })
+      expect(driver.getTotals()).toMatchObject({ clicks, keys })
     })
   })
 })

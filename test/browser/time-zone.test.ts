@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { createBody, destroyBody, sendCallbacks } from '../support/on-air-steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], "the console's time zone", () => {
+withRequiredPrograms(['chromium'], "the console's time zone", () => {
   describe("the console's time zone, on a computer in Los Angeles", () => {
     const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
     let page: Page
@@ -13,10 +13,10 @@ needing(['chromium'], "the console's time zone", () => {
       await sendCallbacks(
         setup.world,
         // In Jakarta, the first broadcast is in November, and the second runs one hour into December. In UTC, only the second is in November.
-        createBody('early', 'anna', Date.parse('2025-10-31T18:00Z')),
-        destroyBody('early', Date.parse('2025-10-31T19:00Z')),
-        createBody('late', 'ben', Date.parse('2025-11-30T15:00Z')),
-        destroyBody('late', Date.parse('2025-11-30T18:00Z')),
+        buildCreateCallback('early', 'anna', Date.parse('2025-10-31T18:00Z')),
+        buildDestroyCallback('early', Date.parse('2025-10-31T19:00Z')),
+        buildCreateCallback('late', 'ben', Date.parse('2025-11-30T15:00Z')),
+        buildDestroyCallback('late', Date.parse('2025-11-30T18:00Z')),
       )
       page = await openConsole(setup.browser, setup.world, '/keys')
       const chromium = await page.context().newCDPSession(page)

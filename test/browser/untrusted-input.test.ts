@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { needing } from '../support/needing.js'
-import { isAll } from '../support/random-cases.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { isFullTestRun } from '../support/random-cases.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 /** Room IDs that the vendor could send. `.` and `..` are left out, because browsers cannot request a path that ends in them. */
@@ -28,7 +28,7 @@ const roomIds = [
 const getRoomName = (index: number) => `Room ${index + 10}`
 const xssPayload = `"><img src="http://evil.example/" onerror="run()"><script>run()</script>`
 
-needing(['chromium'], 'untrusted input in the console', () => {
+withRequiredPrograms(['chromium'], 'untrusted input in the console', () => {
   describe('the console, given untrusted input', () => {
     const setup = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '500', RECONCILE_RATE: '0' })
     beforeAll(async () => {
@@ -115,7 +115,7 @@ needing(['chromium'], 'untrusted input in the console', () => {
       // The list renders only the visible rows, so make the viewport tall enough for all of them.
       await page.setViewportSize({ width: 1280, height: 3_000 })
       const roomIdElement = page.locator('main > header code')
-      const sampledIds = roomIds.filter((_, index) => isAll || index % 3 === 0)
+      const sampledIds = roomIds.filter((_, index) => isFullTestRun || index % 3 === 0)
       const urls: string[] = []
       const idsAfterClick: (string | null)[] = []
       const idsAfterLoad: (string | null)[] = []

@@ -16,7 +16,7 @@ import {
 } from '../../libs/audit/test/export/support/export-fixture.js'
 import { chineseMessages } from '../../apps/console/src/verifying/chinese.js'
 import { englishMessages, describeVerdict, formatVerifierMessage, writeNdjson } from '#audit/export'
-import { needing, pathOf } from '../support/needing.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
 const root = 'apps/console/test/verifying-page'
@@ -47,7 +47,7 @@ it("the verifier's Chinese messages use only placeholders that also appear in th
   expect(unknownPlaceholders).toEqual([])
 })
 
-needing(['chromium'], 'verifying an export in a browser', () => {
+withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
   describe('verifying an export in a browser', () => {
     let directory: string
     let server: PreviewServer
@@ -83,7 +83,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       // Use a CSP as strict as the one that the service sends with the console.
       const headers = { 'Content-Security-Policy': "default-src 'self'" }
       server = await preview({ ...viteConfig, build: { outDir }, preview: { host: '127.0.0.1', port: 0, headers } })
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       page = await browser.open()
       await page.goto(server.resolvedUrls!.local[0]!)
       await page.waitForFunction('globalThis.verifyChosen')

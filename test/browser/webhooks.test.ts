@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { needing, pathOf } from '../support/needing.js'
+import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { startReceiver } from '../support/receiver.js'
-import { stepsIn } from '../support/steps.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, getSubmitButton, openConsole } from './console.js'
 
-needing(['chromium'], 'webhooks and status pages', () => {
+withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
   describe('the console, on the webhook and status pages', () => {
     let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     beforeAll(async () => {
-      browser = await startBrowser(pathOf('chromium')!)
+      browser = await startBrowser(findProgramPath('chromium')!)
       receiver = await startReceiver(({ body }) => (body.includes('always-fails') ? 500 : 204))
       world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })
     })
@@ -37,7 +37,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
       await page.screenshot({ path: 'test-results/webhook-made.png' })
       await press('Close')
 
-      await stepsIn(world).create('always-fails').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(world).create('always-fails').set('Prefer', 'wait=10').expect(200)
       await page.getByRole('table', { name: 'Blocked rooms' }).getByText('always-fails').waitFor()
       await page.getByRole('link', { name: 'Health', exact: true }).click()
       await page
@@ -63,7 +63,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
     })
 
     it('counts recent callbacks and lists them with their room', async () => {
-      await stepsIn(world).create('reported').set('Prefer', 'wait=10').expect(200)
+      await createRoomSteps(world).create('reported').set('Prefer', 'wait=10').expect(200)
       const page = await openConsole(browser, world, '/callbacks')
       await page.getByText(/^[1-9]\d* callbacks? in the last hour \([1-9]\d* in the last 5 minutes\)$/).waitFor()
       const [, newestRow] = await page.getByRole('table', { name: 'Last received' }).getByRole('row').allTextContents()

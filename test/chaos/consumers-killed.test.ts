@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { runConsumerKillScenario } from '../support/chaos/consumers-killed.js'
 import { numberFromEnv, seed } from '../support/chaos/size.js'
-import { isAll } from '../support/random-cases.js'
+import { isFullTestRun } from '../support/random-cases.js'
 
-const kills = numberFromEnv('CONSUMER_KILLS', isAll ? 3 : 2)
+const kills = numberFromEnv('CONSUMER_KILLS', isFullTestRun ? 3 : 2)
 
 it(
   `a named consumer receives every event in order and at least once while instances are killed (CHAOS_SEED=${seed})`,

@@ -12,7 +12,7 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../double/index.js'
 import { fillLedger, readLogWithoutPositions, runMigration } from '../support/migration.js'
 
-import { engineUnderTest, realServer } from '../support/test-store.js'
+import { engineUnderTest, realServerUrl } from '../support/test-store.js'
 
 /** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate.test.ts`. */
 const eventCount = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
@@ -76,8 +76,8 @@ const openTarget = async (): Promise<Target> => {
     return createSqliteTarget()
   }
   // Other tests store rooms on the same server.
-  if (realServer) {
-    return openEsdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
+  if (realServerUrl) {
+    return openEsdbTarget('EventStoreDB', realServerUrl, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
   }
   const double = await startDouble()
   return openEsdbTarget('a protocol double of EventStoreDB', double.url, 'room', () => double.close())
@@ -99,7 +99,7 @@ it(
       const run = runMigration(`sqlite:${file}`, target.url)
       // On a busy machine, a small migration could otherwise finish before the test checks its progress.
       if (eventCount < 10_000) {
-        run.letOthersGoFirst()
+        run.lowerPriority()
       }
       while (!run.hasEnded() && !(await target.has(stream, revision))) {
         await delay(10)

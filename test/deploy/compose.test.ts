@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { composeCommand, resolve, resolveWithCompose, resolveWithoutDocker, logComposeResolver } from './support/compose.js'
+import { composeCommand, resolveCompose, resolveWithCompose, resolveWithoutDocker, logComposeResolver } from './support/compose.js'
 import { root, type Mount } from './support/compose-model.js'
 
 logComposeResolver()
@@ -12,7 +12,7 @@ describe.each([
   ['docker compose --profile cluster up', ['cluster']],
   ['docker compose --profile monitoring up', ['monitoring']],
 ])('the configuration for "%s"', (_, profiles) => {
-  const model = resolve(profiles)
+  const model = resolveCompose(profiles)
   const serviceEntries = Object.entries(model.services)
   const longRunningServices = serviceEntries.filter(([, { restart }]) => restart !== undefined)
 
@@ -30,8 +30,8 @@ describe.each([
     expect(image).toMatch(built ? `room-ledger:${version}` : /^(?!room-ledger:)/)
   })
 
-  it.each(serviceEntries)('sets memory and process limits for %s', (_name, { limited }) => {
-    expect(limited).toBe(true)
+  it.each(serviceEntries)('sets memory and process limits for %s', (_name, { hasResourceLimits }) => {
+    expect(hasResourceLimits).toBe(true)
   })
 
   it.each(longRunningServices)(
@@ -104,8 +104,8 @@ it.each(['docker-compose.yml', 'docker-compose.production.yml', 'deploy/monitori
 
 describe('the single-node and cluster setups', () => {
   it('share no resources, so they can run side by side', () => {
-    const singleNodeNames = new Set(Object.keys(resolve([]).services))
-    const { services } = resolve(['cluster'])
+    const singleNodeNames = new Set(Object.keys(resolveCompose([]).services))
+    const { services } = resolveCompose(['cluster'])
     const clusterServices = Object.entries(services).filter(([name]) => !singleNodeNames.has(name))
     const getVolumes = (entries: typeof clusterServices): Set<string> =>
       new Set(entries.flatMap(([, { mounts }]) => mounts.filter(({ type }) => type === 'volume').map(({ source }) => source)))
@@ -118,12 +118,12 @@ describe('the single-node and cluster setups', () => {
   })
 
   it('start all required containers when only `service` or `proxy` is specified', () => {
-    const { services } = resolve(['cluster'])
+    const { services } = resolveCompose(['cluster'])
     const listWithDependencies = (name: string): string[] => [
       name,
       ...Object.keys(services[name]?.dependsOn ?? {}).flatMap(listWithDependencies),
     ]
-    const singleNodeNames = Object.keys(resolve([]).services)
+    const singleNodeNames = Object.keys(resolveCompose([]).services)
     expect(new Set(listWithDependencies('service'))).toEqual(new Set(singleNodeNames))
     expect(new Set(listWithDependencies('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => !singleNodeNames.includes(name))))
   })

@@ -9,14 +9,14 @@ import { createLedgerClient } from '#client'
 import { createSandbox } from '../../apps/sandbox/src/index.js'
 import packageJson from '../../package.json' with { type: 'json' }
 import { startDouble } from '../double/index.js'
-import { codeOf, writeNpx } from '../support/how-to.js'
-import { needing } from '../support/needing.js'
-import { built, runProgram, urlOf } from '../support/program.js'
+import { readCodeBlock, writeNpx } from '../support/documented-programs.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { programBuildDirectory, runProgram, waitForUrl } from '../support/program.js'
 import { chartDirectory, renderChart } from './support/chart.js'
 import { root } from './support/compose-model.js'
 
 const guide = 'docs/how-to/run-on-kubernetes.md'
-const documentedValues = await codeOf(guide, '# ledger-values.yaml')
+const documentedValues = await readCodeBlock(guide, '# ledger-values.yaml')
 const [, imageVariables] = /^ENV (.*)$/m.exec(await readFile('Dockerfile', 'utf8'))!
 const imageEnv = Object.fromEntries(imageVariables!.split(' ').map((assignment) => assignment.split('=')))
 const secretKey = crypto.getRandomValues(Buffer.alloc(32)).toString('hex')
@@ -26,10 +26,10 @@ const getEnv = (container): Record<string, string> => Object.fromEntries(contain
 
 /** Runs the guide's commands that fill the Secret. Returns the directory with its files, and the API key. */
 const createSecretFiles = async (directory: string, eventStoreUrl?: string) => {
-  await writeNpx(directory, built)
+  await writeNpx(directory, programBuildDirectory)
   await symlink(join(root, 'deploy'), join(directory, 'deploy'))
   const env = { PATH: `${directory}:${process.env['PATH']}`, VENDOR_SECRET_KEY: secretKey, EVENT_STORE_URL: eventStoreUrl }
-  const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await codeOf(guide, text)], { cwd: directory, env })
+  const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await readCodeBlock(guide, text)], { cwd: directory, env })
   const { stdout } = await runBlock('mkdir -m 700 secrets')
   if (eventStoreUrl) {
     await runBlock('make-audit-key.mjs')
@@ -52,7 +52,7 @@ const startPod = async (container, directory: string, secretDirectory: string) =
     program.kill('SIGKILL')
     await program.ended
   })
-  return { program, url: await urlOf(program) }
+  return { program, url: await waitForUrl(program) }
 }
 
 it('the Helm chart has the same version as the npm package', async () => {
@@ -61,7 +61,7 @@ it('the Helm chart has the same version as the npm package', async () => {
   expect(chart).toMatchObject({ version: packageJson.version, appVersion: packageJson.version })
 })
 
-needing(['helm', 'openssl'], 'the Helm chart', () => {
+withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
   it.each(['sqlite', 'eventstoredb'])('the Helm chart passes helm lint with %s', (store) => {
     const args = ['lint', '--strict', chartDirectory, '--set', `store=${store},ingress.host=ledger.example.org`]
 

@@ -6,8 +6,8 @@ import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import packageJson from '../../package.json' with { type: 'json' }
-import { freePort } from '../support/free-port.js'
-import { codeOf, startForeign, type ForeignProgram } from '../support/how-to.js'
+import { findFreePort } from '../support/free-port.js'
+import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
 import { root } from './support/compose-model.js'
 
 const tarballName = `room-ledger-${packageJson.version}.tgz`
@@ -40,7 +40,7 @@ describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} int
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
   describe.each(Object.entries(pathsByNodeVersion))('on %s', (_name, PATH) => {
-    let service: ForeignProgram | undefined
+    let service: ExternalProgram | undefined
     afterEach(() => service?.kill())
 
     it('serves the API, console, docs, and verifier page, runs the export, verify, and import commands, and stops when npx stops', async () => {
@@ -50,7 +50,7 @@ describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} int
       const keyFile = join(dataDirectory, 'sandbox-api-key')
       const findInOutput = (pattern: RegExp) => pattern.exec(service!.output())?.[1]
 
-      service = startForeign('npx', ['room-ledger', 'serve'], { cwd: directory, env })
+      service = startExternalProgram('npx', ['room-ledger', 'serve'], { cwd: directory, env })
       const url = await vi.waitUntil(() => findInOutput(/^ {2}Service +(\S+)/m), { timeout: 2 * minuteMs })
       const call = async (path: string, method = 'GET', body?: object): Promise<string> => {
         const headers = {
@@ -129,27 +129,27 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     const project = await mkdtemp(join(tmpdir(), 'room-ledger-dashboard-'))
     onTestFinished(() => rm(project, { recursive: true, force: true }))
     await copyFile(join(directory, tarballName), join(project, tarballName))
-    await run(systemPath, project, 'sh', '-ec', await codeOf(guide, 'npm init -y'))
-    await writeFile(join(project, 'dashboard.mjs'), await codeOf(guide, '// dashboard.mjs'))
-    const service = startForeign('npx', ['room-ledger', 'serve'], { cwd: project, env: { PORT: '0' } })
+    await run(systemPath, project, 'sh', '-ec', await readCodeBlock(guide, 'npm init -y'))
+    await writeFile(join(project, 'dashboard.mjs'), await readCodeBlock(guide, '// dashboard.mjs'))
+    const service = startExternalProgram('npx', ['room-ledger', 'serve'], { cwd: project, env: { PORT: '0' } })
     onTestFinished(() => service.kill())
     const [, url, apiKey] = await vi.waitUntil(() => /Service +(\S+).*API key +(\S+)/s.exec(service.output()), { timeout: 2 * minuteMs })
 
-    const commands = (await codeOf(guide, 'node dashboard.mjs')).replace('http://127.0.0.1:3000', url!).replace('…', apiKey!)
-    const dashboard = startForeign('sh', ['-ec', commands], { cwd: project, env: { PATH: systemPath } })
+    const commands = (await readCodeBlock(guide, 'node dashboard.mjs')).replace('http://127.0.0.1:3000', url!).replace('…', apiKey!)
+    const dashboard = startExternalProgram('sh', ['-ec', commands], { cwd: project, env: { PATH: systemPath } })
     onTestFinished(() => dashboard.kill())
 
-    await expect.poll(() => dashboard.output()).toContain(await codeOf(guide, 'The transfer is confirmed'))
+    await expect.poll(() => dashboard.output()).toContain(await readCodeBlock(guide, 'The transfer is confirmed'))
     expect(dashboard.output()).toContain('karaoke-night is owned by carla')
   })
 
   it('runs the examples in the guide to receiving callbacks', async () => {
     const guide = join(root, 'docs/how-to/receive-callbacks-in-your-own-service.md')
     for (const file of ['owners.mjs', 'send-callback.mjs']) {
-      await writeFile(join(directory, file), await codeOf(guide, `// ${file}`))
+      await writeFile(join(directory, file), await readCodeBlock(guide, `// ${file}`))
     }
-    const env = { PATH: systemPath, PORT: String(await freePort()), CALLBACK_TOKEN: 'token' }
-    const receiver = startForeign('node', ['owners.mjs'], { cwd: directory, env })
+    const env = { PATH: systemPath, PORT: String(await findFreePort()), CALLBACK_TOKEN: 'token' }
+    const receiver = startExternalProgram('node', ['owners.mjs'], { cwd: directory, env })
     try {
       const send = () => promisify(execFile)('node', ['send-callback.mjs'], { cwd: directory, env })
       expect((await vi.waitFor(send, { timeout: minuteMs })).stdout).toBe('200 {"ActionStatus":"OK","ErrorInfo":"","ErrorCode":0}\n')

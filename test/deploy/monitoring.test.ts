@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
-import { needing } from '../support/needing.js'
-import { stepsIn } from '../support/steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { root } from './support/compose-model.js'
 
@@ -33,7 +33,7 @@ describe('the monitoring setup', () => {
   const fetchMetrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
   beforeAll(async () => {
     world = await createWorld()
-    await stepsIn(world).create('watched').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('watched').set('Prefer', 'wait=10').expect(200)
     metricsText = await eventually(fetchMetrics, (body) => body.includes('room_ledger_projection_lag{'))
   })
   afterAll(() => world.close())
@@ -79,7 +79,7 @@ describe('the monitoring setup', () => {
     expect(metricsText).toMatch(/^room_ledger_confirmation_seconds_count\{kind="create-room",source="callback"\} 1$/m)
   })
 
-  needing(['promtool'], 'promtool on metrics and alert rules', () => {
+  withRequiredPrograms(['promtool'], 'promtool on metrics and alert rules', () => {
     it("passes promtool's metrics check", () => {
       // These prom-client gauges are named like counters. Their names are released and cannot change.
       const checkedMetrics = metricsText.replaceAll(/^.*nodejs_active_(handles|requests|resources)_total.*\n/gm, '')

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { freePort } from '../support/free-port.js'
-import { startForeign, type ForeignProgram } from '../support/how-to.js'
+import { findFreePort } from '../support/free-port.js'
+import { startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
 import { root } from './support/compose-model.js'
 
 const waitOptions = { timeout: 240_000, interval: 100 }
@@ -14,7 +14,7 @@ const waitOptions = { timeout: 240_000, interval: 100 }
 describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
   let clone: string
   let env: { PORT: string; SANDBOX_PORT: string }
-  let program: ForeignProgram | undefined
+  let program: ExternalProgram | undefined
 
   const waitForStart = (count: number): Promise<void> =>
     vi.waitFor(() => expect(program!.output().match(/Room Ledger is ready/g) ?? [], program!.output()).toHaveLength(count), waitOptions)
@@ -42,7 +42,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
       await cp(join(root, name), join(clone, name), { recursive: true })
     }
     await symlink(join(root, 'node_modules'), join(clone, 'node_modules'))
-    env = { PORT: String(await freePort()), SANDBOX_PORT: String(await freePort()) }
+    env = { PORT: String(await findFreePort()), SANDBOX_PORT: String(await findFreePort()) }
   })
   afterEach(() => program?.kill())
   afterAll(() => rm(clone, { recursive: true, force: true }))
@@ -55,7 +55,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
   })
 
   it('starts the service and the sandbox with nest start, and serves a page that explains how to build the console', async () => {
-    program = startForeign('npx', ['nest', 'start'], { cwd: clone, env })
+    program = startExternalProgram('npx', ['nest', 'start'], { cwd: clone, env })
     await waitForStart(1)
 
     await expectServiceAndSandbox()
@@ -66,7 +66,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
 
   it('restarts the service on the same ports when a file changes in watch mode, and opens a debug port only for the service', async () => {
     // The address follows the script's final --debug flag. Port 0 avoids a conflict with a developer's own debugger.
-    program = startForeign('npm', ['run', 'start:debug', '--', '127.0.0.1:0'], { cwd: clone, env })
+    program = startExternalProgram('npm', ['run', 'start:debug', '--', '127.0.0.1:0'], { cwd: clone, env })
     await waitForStart(1)
     expect(program.output().match(/Debugger listening/g)).toHaveLength(1)
 

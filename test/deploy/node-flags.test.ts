@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
-import { startForeign } from '../support/how-to.js'
+import { startExternalProgram } from '../support/documented-programs.js'
 import { root } from './support/compose-model.js'
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
@@ -26,7 +26,10 @@ const reportHeapLimit = `
 const readServiceHeapLimit = async ([command, ...args]: readonly string[], env: Record<string, string> = {}): Promise<number> => {
   const dataDir = mkdtempSync(join(tmpdir(), 'room-ledger-flags-'))
   const nodeOptions = `${env['NODE_OPTIONS'] ?? ''} --import="data:text/javascript,${encodeURIComponent(reportHeapLimit)}"`
-  const service = startForeign(command!, args, { cwd: root, env: { ...env, PORT: '0', DATA_DIR: dataDir, NODE_OPTIONS: nodeOptions } })
+  const service = startExternalProgram(command!, args, {
+    cwd: root,
+    env: { ...env, PORT: '0', DATA_DIR: dataDir, NODE_OPTIONS: nodeOptions },
+  })
   onTestFinished(async () => {
     await service.kill()
     rmSync(dataDir, { recursive: true, force: true })

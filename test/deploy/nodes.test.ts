@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { resolve } from './support/compose.js'
+import { resolveCompose } from './support/compose.js'
 import { root } from './support/compose-model.js'
 
-const { services } = resolve(['cluster'])
+const { services } = resolveCompose(['cluster'])
 const nodes = Object.entries(services).filter(([, { environment }]) => environment['EVENTSTORE_CLUSTER_SIZE'] === '3')
 const names = nodes.map(([name]) => name)
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { loadSettings } from '#platform'
-import { composeCommand, resolve, resolveWithCompose, resolveWithoutDocker } from './support/compose.js'
+import { composeCommand, resolveCompose, resolveWithCompose, resolveWithoutDocker } from './support/compose.js'
 
 const file = 'docker-compose.production.yml'
 /** The .env file from the production guide. */
@@ -16,11 +16,11 @@ const documentedEnv = {
 }
 
 describe('the production Compose file', () => {
-  const { services } = resolve(['monitoring'], file, documentedEnv)
+  const { services } = resolveCompose(['monitoring'], file, documentedEnv)
   const service = services['service']!
 
   it('runs only the service by default, without a sandbox or other dependencies', () => {
-    expect(Object.keys(resolve([], file, documentedEnv).services)).toEqual(['service'])
+    expect(Object.keys(resolveCompose([], file, documentedEnv).services)).toEqual(['service'])
     expect(service.dependsOn).toEqual({})
     expect(Object.keys(services).toSorted()).toEqual(['grafana', 'prometheus', 'service'])
   })

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { loadSettings } from '#platform'
 import { readSandboxSettings } from '../../apps/sandbox/src/settings.js'
-import { resolve } from './support/compose.js'
+import { resolveCompose } from './support/compose.js'
 import { root, type ComposeService } from './support/compose-model.js'
 
-const { services } = resolve(['cluster'])
+const { services } = resolveCompose(['cluster'])
 const serviceEntries = Object.entries(services)
 const isSandbox = ({ entrypoint }: ComposeService): boolean => entrypoint?.includes('dist/apps/sandbox/src/main.js') ?? false
 const sandboxes = serviceEntries.filter(([, service]) => isSandbox(service))

@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { codeOf } from '../support/how-to.js'
-import { needing } from '../support/needing.js'
+import { readCodeBlock } from '../support/documented-programs.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
 import { readChartMemoryLimitMb } from './support/chart.js'
 
 const unitFile = 'deploy/systemd/room-ledger.service'
 const unit = Object.fromEntries([...readFileSync(unitFile, 'utf8').matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]))
 
-needing(['systemd-analyze'], 'the systemd unit', () => {
+withRequiredPrograms(['systemd-analyze'], 'the systemd unit', () => {
   it('the systemd unit passes systemd-analyze verify without a warning', () => {
     const { status, stderr } = spawnSync('systemd-analyze', ['verify', unitFile], { encoding: 'utf8' })
 
@@ -25,7 +25,7 @@ needing(['systemd-analyze'], 'the systemd unit', () => {
 })
 
 it('the systemd unit lets the service write to the data directory that the guide configures', async () => {
-  expect(await codeOf('docs/how-to/run-with-systemd.md', 'DATA_DIR=')).toContain(`DATA_DIR=/var/lib/${unit['StateDirectory']}/`)
+  expect(await readCodeBlock('docs/how-to/run-with-systemd.md', 'DATA_DIR=')).toContain(`DATA_DIR=/var/lib/${unit['StateDirectory']}/`)
 })
 
 it('the systemd unit has the same memory limit as the Helm chart', () => {

@@ -3,7 +3,7 @@ import type { InMemoryLog } from './log/log.js'
 import { createLog } from './log/log.js'
 import type { ProjectionManager } from './projections/managed.js'
 import { createProjectionManager } from './projections/manager.js'
-import { runsByCategory, systemProjections } from './projections/system.js'
+import { isByCategoryRunning, createSystemProjections } from './projections/system.js'
 
 /** `all` runs projections. `standard-stopped` lists the system projections but leaves them stopped. `none` disables the projections API. */
 export type ProjectionsMode = 'all' | 'standard-stopped' | 'none'
@@ -17,8 +17,8 @@ export interface Backend {
 
 export const createBackend = (mode: ProjectionsMode = 'all'): Backend => {
   const log = createLog()
-  const manager = mode === 'none' ? undefined : createProjectionManager(log, systemProjections(mode === 'all'))
-  const stopLinking = linkByCategory(log, () => runsByCategory(manager))
+  const manager = mode === 'none' ? undefined : createProjectionManager(log, createSystemProjections(mode === 'all'))
+  const stopLinking = linkByCategory(log, () => isByCategoryRunning(manager))
   return {
     log,
     manager,

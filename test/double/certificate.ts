@@ -16,7 +16,7 @@ export interface Certificate {
  * @param notAfterDate the expiration date. Defaults to one year from now.
  * @param name the host name that the certificate covers, in addition to the IP address
  */
-export const makeCertificate = async (notAfterDate?: Date, name = 'localhost', ip = '127.0.0.1'): Promise<Certificate> => {
+export const createCertificate = async (notAfterDate?: Date, name = 'localhost', ip = '127.0.0.1'): Promise<Certificate> => {
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'localhost' }], {
     keyType: 'ec',
     ...(notAfterDate && { notBeforeDate: new Date(0), notAfterDate }),

@@ -48,7 +48,7 @@ export interface Faults {
   random(plan: RandomFaults): void
   clear(): void
   /** The faults injected so far. */
-  readonly met: readonly (Fault & { readonly on: Operation })[]
+  readonly injected: readonly (Fault & { readonly on: Operation })[]
 }
 
 /** The double's view of the faults. It calls `take` once for each incoming call. */
@@ -83,7 +83,7 @@ export const createFaults = (): FaultPlan => {
   }
 
   return {
-    met: injectedFaults,
+    injected: injectedFaults,
     next: (fault, times = 1) => void queuedFaults.push({ fault, left: times }),
     always: (fault) => void queuedFaults.push({ fault, left: Infinity }),
     random: (plan) => {

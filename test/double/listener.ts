@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
-import { freePort } from '../support/free-port.js'
+import { findFreePort } from '../support/free-port.js'
 
 /** The double's TCP listener. It can drop connections, and it can close and reopen on the same port. */
 export interface Listener {
@@ -8,9 +8,9 @@ export interface Listener {
   open(): Promise<void>
   /** Stops accepting connections and destroys the open ones. */
   close(): Promise<void>
-  cutAll(): void
+  destroyConnections(): void
   /** @param peer the client's address in gRPC's format, such as `127.0.0.1:40112` */
-  cut(peer: string): void
+  destroyConnection(peer: string): void
 }
 
 /** @param port the port to listen on. With 0, a free port is chosen once and reused after `close`. */
@@ -23,7 +23,7 @@ export const createListener = (port: number, onConnection: (socket: Socket) => v
     socket.on('close', () => void sockets.delete(peer)).on('error', () => undefined)
     onConnection(socket)
   })
-  const cutAll = () => {
+  const destroyConnections = () => {
     for (const socket of sockets.values()) {
       socket.destroy()
     }
@@ -33,7 +33,7 @@ export const createListener = (port: number, onConnection: (socket: Socket) => v
       return boundPort
     },
     open: async () => {
-      boundPort ||= await freePort()
+      boundPort ||= await findFreePort()
       await once(server.listen(boundPort, '127.0.0.1'), 'listening')
     },
     close: async () => {
@@ -41,10 +41,10 @@ export const createListener = (port: number, onConnection: (socket: Socket) => v
         return
       }
       const closed = new Promise<void>((resolve) => server.close(() => resolve()))
-      cutAll()
+      destroyConnections()
       await closed
     },
-    cutAll,
-    cut: (peer) => void sockets.get(peer)?.destroy(),
+    destroyConnections,
+    destroyConnection: (peer) => void sockets.get(peer)?.destroy(),
   }
 }

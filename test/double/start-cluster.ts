@@ -9,7 +9,7 @@ export interface Cluster {
   readonly url: string
   readonly members: readonly Double[]
   /** Makes a member the leader. The others redirect clients that require the leader to it. */
-  lead(index: number): void
+  setLeader(index: number): void
   /** Partitions a member from the others, but not from its clients. It sees no leader, and the others report it as dead. */
   isolate(index: number): void
   /** Stops a member. The others report it as dead. */
@@ -40,7 +40,7 @@ export const startCluster = async (size = 3): Promise<Cluster> => {
   return {
     url: `esdb://${doubles.map(({ port }) => `127.0.0.1:${port}`).join(',')}?tls=false`,
     members: doubles,
-    lead: (index) => {
+    setLeader: (index) => {
       leaderIndex = index
     },
     isolate: (index) => void isolatedMembers.add(index),

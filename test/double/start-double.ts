@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import type { Backend, ProjectionsMode } from './backend.js'
 import { createBackend } from './backend.js'
-import type { CallCounts } from './count-calls.js'
-import { createCallCounter } from './count-calls.js'
-import { makeCertificate, type Certificate } from './certificate.js'
+import type { CallCounts } from './call-counter.js'
+import { createCallCounter } from './call-counter.js'
+import { createCertificate, type Certificate } from './certificate.js'
 import type { Faults } from './faults.js'
 import { createFaults } from './faults.js'
 import { createListener } from './listener.js'
@@ -16,7 +16,7 @@ import { createAccessControl } from './services/access.js'
 import { append } from './services/append.js'
 import { batchAppend } from './services/batch-append.js'
 import { deleteStream, tombstone } from './services/delete.js'
-import { gossipService, pathsOf, serverFeatures } from './services/features.js'
+import { gossipService, listMethodPaths, serverFeatures } from './services/features.js'
 import type { StreamsImplementation } from './services/implementations.js'
 import { createSlowConsumerFailure } from './services/live.js'
 import type { ClusterMember, ServerNode } from './services/node.js'
@@ -55,7 +55,7 @@ export interface Double {
   readonly faults: Faults
   readonly calls: CallCounts
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
-  readonly looked: number
+  readonly scannedRecordCount: number
   /** Returns how many times a stream of the category was read. */
   countStreamReads(category: string): number
   /** Ends all live subscriptions with the error that the server sends to slow subscribers. */
@@ -64,9 +64,9 @@ export interface Double {
   cutConnections(): void
   /**
    * Stops listening but keeps the log. With `graceful`, live subscribers are notified first, as in an orderly server shutdown.
-   * The connections are then destroyed when `heard` resolves, or after 20 ms by default.
+   * The connections are then destroyed when `subscribersNotified` resolves, or after 20 ms by default.
    */
-  stop(options?: { readonly graceful?: boolean; readonly heard?: Promise<unknown> }): Promise<void>
+  stop(options?: { readonly graceful?: boolean; readonly subscribersNotified?: Promise<unknown> }): Promise<void>
   /** Removes deleted, truncated, and expired events from the log, as `POST /admin/scavenge` does. */
   scavenge(): void
   /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
@@ -88,7 +88,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
   const id = randomUUID()
   const faults = createFaults()
   const server = new Server({ 'grpc.max_receive_message_length': -1 })
-  const certificate = tls ? (options.certificate ?? (await makeCertificate())) : undefined
+  const certificate = tls ? (options.certificate ?? (await createCertificate())) : undefined
   const credentials = certificate
     ? ServerCredentials.createSsl(null, [{ cert_chain: certificate.cert, private_key: certificate.key }])
     : ServerCredentials.createInsecure()
@@ -104,17 +104,17 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     members: options.members ?? listSingleMember,
     liveBuffer,
     live: new Set(),
-    looked: 0,
+    scannedRecordCount: 0,
     streamReads: new Map(),
-    cut: (peer) => listener.cut(peer),
+    destroyConnection: (peer) => listener.destroyConnection(peer),
   }
   const calls = createCallCounter()
   const streams: StreamsImplementation = {
-    read: calls.counted('read', read(node)),
-    append: calls.counted('append', append(node)),
-    batchAppend: calls.counted('batchAppend', batchAppend(node)),
-    delete: calls.counted('delete', deleteStream(node)),
-    tombstone: calls.counted('tombstone', tombstone(node)),
+    read: calls.wrap('read', read(node)),
+    append: calls.wrap('append', append(node)),
+    batchAppend: calls.wrap('batchAppend', batchAppend(node)),
+    delete: calls.wrap('delete', deleteStream(node)),
+    tombstone: calls.wrap('tombstone', tombstone(node)),
   }
   server.addService(StreamsService, streams)
   server.addService(GossipService, gossipService(node))
@@ -122,7 +122,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     server.addService(ProjectionsService, projectionsService(node, manager))
   }
   const services = [StreamsService, GossipService, ServerFeaturesService, ...(manager ? [ProjectionsService] : [])]
-  server.addService(ServerFeaturesService, serverFeatures(node, pathsOf(...services)))
+  server.addService(ServerFeaturesService, serverFeatures(node, listMethodPaths(...services)))
   await listener.open()
 
   const endSubscriptions = (failure: ReturnType<typeof createSlowConsumerFailure>) => {
@@ -141,15 +141,15 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     faults,
     calls,
     countStreamReads: (category) => node.streamReads.get(category) ?? 0,
-    get looked() {
-      return node.looked
+    get scannedRecordCount() {
+      return node.scannedRecordCount
     },
     dropSubscriptions: () => endSubscriptions(createSlowConsumerFailure()),
-    cutConnections: () => listener.cutAll(),
-    stop: async ({ graceful = false, heard } = {}) => {
+    cutConnections: () => listener.destroyConnections(),
+    stop: async ({ graceful = false, subscribersNotified } = {}) => {
       if (graceful) {
         endSubscriptions(failures.stopping())
-        await (heard ?? new Promise((resolve) => setTimeout(resolve, 20)))
+        await (subscribersNotified ?? new Promise((resolve) => setTimeout(resolve, 20)))
       }
       await listener.close()
     },
@@ -159,7 +159,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
       const restoreProjections = manager?.save()
       return async () => {
         await listener.close()
-        log.cutTo(count)
+        log.truncateTo(count)
         restoreProjections?.()
         await listener.open()
       }

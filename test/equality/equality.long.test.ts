@@ -31,9 +31,9 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
 
   it.each(cases)('emits the same events and ends in the same state for %s', { timeout: 300_000 }, async (name, definition) => {
     const roomScenario = createRoomScenario(definition, rooms)
-    const expected = await runOnEmbeddedEngine(roomScenario.question)
+    const expected = await runOnEmbeddedEngine(roomScenario.scenario)
     const startedAt = performance.now()
-    const actual = await runOnServer(workbench, roomScenario.question)
+    const actual = await runOnServer(workbench, roomScenario.scenario)
     const seconds = ((performance.now() - startedAt) / 1_000).toFixed(1)
     console.log(
       `${name}: ${eventCount} events of ${rooms.length} rooms, ${countEntries(expected)} entries compared, ${seconds} s on ${engine.name}`,
@@ -54,7 +54,7 @@ it.each(cases)(
   async (name, definition) => {
     const intactRooms = rooms.filter(({ removed }) => !removed)
     const roomScenario = createRoomScenario(definition, intactRooms)
-    const { source } = roomScenario.question.definition
+    const { source } = roomScenario.scenario.definition
     const streams = intactRooms.map((room) => ({ name: roomScenario.streamOf(room.id), events: room.events }))
     const kurrentOutput = await runOnKurrentEngine({ source, streams })
     if ('why' in kurrentOutput) {
@@ -62,7 +62,7 @@ it.each(cases)(
     }
     console.log(`Compared with Kurrent's published engine: ${name}`)
     expect(kurrentOutput.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
-    const expected = await runOnEmbeddedEngine(roomScenario.question)
+    const expected = await runOnEmbeddedEngine(roomScenario.scenario)
     for (const { what, id } of intactRooms) {
       const expectedEntries = expected.emitted[roomScenario.outputOf(id)]!.map(({ type, data }) => ({ type, data }))
       const entries = kurrentOutput.emitted[roomScenario.outputOf(id)] ?? []

@@ -21,7 +21,7 @@ it('the Kurrent engine runner treats an engine that fails to load as unavailable
   const unloadablePackage = createFakePackage('{}', "throw new Error('GLIBC_2.38 not found')")
   expect(await runOnKurrentEngine(input, unloadablePackage)).toEqual({ why: 'GLIBC_2.38 not found' })
   expect(await runOnKurrentEngine(input, createFakePackage('{}', "throw new Error('')"))).toEqual({
-    why: 'it said nothing, and ended with 3',
+    why: 'no output, exit code 3',
   })
 })
 
@@ -32,7 +32,7 @@ it('the Kurrent engine runner throws when the engine rejects the projection sour
 
 it('the Kurrent engine runner throws when the engine fails on an event or exits without output', async () => {
   await expect(runOnKurrentEngine(input, createFakePackage("(() => { throw new Error('bang') })()"))).rejects.toThrow('bang')
-  await expect(runOnKurrentEngine(input, createFakePackage('process.exit(7)'))).rejects.toThrow('ended with 7: it said nothing')
+  await expect(runOnKurrentEngine(input, createFakePackage('process.exit(7)'))).rejects.toThrow('exited with code 7: no output')
 })
 
 it('the Kurrent engine runner reports events that the engine skipped', async () => {

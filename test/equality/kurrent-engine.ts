@@ -35,10 +35,10 @@ export const runOnKurrentEngine = async (
   })
   const [stdout, stderr, code] = await Promise.all([text(child.stdout), text(child.stderr), exitStatus])
   if (code === unavailableExitCode) {
-    return { why: stderr.trim() || `it said nothing, and ended with ${code}` }
+    return { why: stderr.trim() || `no output, exit code ${code}` }
   }
   if (code !== 0) {
-    throw new Error(`the vendor's published engine ended with ${code}: ${stderr.trim() || 'it said nothing'}`)
+    throw new Error(`Kurrent's published engine exited with code ${code}: ${stderr.trim() || 'no output'}`)
   }
   return JSON.parse(stdout) as KurrentEngineOutput
 }

@@ -6,7 +6,7 @@ import type { CorpusRoom } from './corpus.js'
 
 /** Builds a scenario that runs one of the ledger's projections over the given rooms. */
 export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms: readonly CorpusRoom[]) => {
-  const { definition, streamOf, outputOf } = isolateProjection(ledgerDefinition)
+  const { definition, getInputStream, getOutputStream } = isolateProjection(ledgerDefinition)
   const isRemovedBeforeProcessing = (room: CorpusRoom): boolean => room.removed?.seen === false
   const getEventsBeforeRemoval = ({ events, removed }: CorpusRoom): readonly EventToAppend[] => events.slice(0, removed?.after)
 
@@ -16,9 +16,9 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
         const attempts = room.appendedTwice ? 2 : 1
         for (const [n, event] of getEventsBeforeRemoval(room).entries()) {
           for (let attempt = 0; attempt < attempts; attempt += 1) {
-            const result = await store.append(streamOf(room.id), [event], n === 0 ? 'noStream' : n - 1)
+            const result = await store.append(getInputStream(room.id), [event], n === 0 ? 'noStream' : n - 1)
             if (!result.ok || result.revision !== n) {
-              throw new Error(`${room.what}: event ${n} did not go to its place`)
+              throw new Error(`${room.what}: event ${n} was not appended at the expected revision`)
             }
           }
         }
@@ -27,14 +27,14 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
   const removeRooms = async (selectedRooms: readonly CorpusRoom[], removeStream: RemoveStream): Promise<void> => {
     for (const room of selectedRooms) {
       if (room.removed) {
-        await removeStream(streamOf(room.id), room.removed.how)
+        await removeStream(getInputStream(room.id), room.removed.how)
       }
     }
   }
   const writeRemainingEvents = async (store: EventStore): Promise<void> => {
     for (const room of rooms) {
       for (const event of room.events.slice(getEventsBeforeRemoval(room).length)) {
-        await store.append(streamOf(room.id), [event], 'any')
+        await store.append(getInputStream(room.id), [event], 'any')
       }
     }
   }
@@ -55,8 +55,8 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
       },
     ],
     unseen: new Set(earlyRooms.flatMap((room) => getEventsBeforeRemoval(room).map(({ id }) => id))),
-    outputs: rooms.map(({ id }) => outputOf(id)),
+    outputs: rooms.map(({ id }) => getOutputStream(id)),
     partitions: [''],
   }
-  return { question: scenario, streamOf, outputOf }
+  return { scenario, streamOf: getInputStream, outputOf: getOutputStream }
 }

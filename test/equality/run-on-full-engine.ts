@@ -1,7 +1,7 @@
 import type { Json } from '#store'
 import { createMemoryStore } from '../../libs/store/test/memory-store.js'
 import { ProjectionFault } from '../double/projections/engine/fault.js'
-import { inheritedFrom } from '../double/projections/engine/inherited.js'
+import { getInheritedMetadata } from '../double/projections/engine/inherited-metadata.js'
 import { createInterpreter, type BatchOutcome, type PartitionState } from '../double/projections/engine/interpreter.js'
 import { createProcessor } from '../double/projections/engine/processor.js'
 import type { ProjectionOutput, EmittedEntry, ProjectionScenario } from './scenario.js'
@@ -22,7 +22,7 @@ export const runOnFullEngine = async ({ definition, steps, outputs, partitions }
         getEntries(stream).push({
           type,
           data: linkToLast === undefined ? (JSON.parse(data) as Json) : `${getEntries(linkToLast).length - 1}@${linkToLast}`,
-          metadata: causeless ? {} : { ...inheritedFrom(cause.metadata), ...metadata, $causedBy: cause.id },
+          metadata: causeless ? {} : { ...getInheritedMetadata(cause.metadata), ...metadata, $causedBy: cause.id },
         })
       }
     }

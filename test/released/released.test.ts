@@ -11,7 +11,7 @@ import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/ex
 import { verifyConsistencyProof } from '#audit/verify'
 import { readSettings, SettingsError } from '#platform/settings'
 import { eventually } from '../support/eventually.js'
-import { filesWith } from '../support/files-with.js'
+import { findFilesContaining } from '../support/file-search.js'
 import type { RecordedResponse } from './scenario.js'
 import {
   findResponseBreaks,
@@ -278,7 +278,7 @@ describe.each(releases)('the service, on a data directory from release $release'
   it('does not restore erased accounts or rooms removed by the retention policy', async () => {
     expect((await sendRequest({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
     expect((await sendRequest({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)
-    expect([...filesWith(dataDirectory, erasedAccount), ...filesWith(dataDirectory, expiredRoomId)]).toEqual([])
+    expect([...findFilesContaining(dataDirectory, erasedAccount), ...findFilesContaining(dataDirectory, expiredRoomId)]).toEqual([])
   })
 
   it('lists the possible owners at a time when an unreported owner change may have happened', async () => {

@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { createKeyFile } from '#audit'
 
 /** The ledger origin that all tests use, whatever their application ID, because the origin is part of the key's identity. */
-export const originForTests = 'room-ledger.local/tests'
+export const testLedgerOrigin = 'room-ledger.local/tests'
 
 /**
  * Returns the path of the checkpoint signing key, and creates the key if needed. All tests use the same key, because tests that
  * share a real server act as instances of one ledger. The file is kept after the run, because the server may be reused too.
  */
-export const keyForTests = (): string => {
+export const ensureTestSigningKey = (): string => {
   const file = join(tmpdir(), 'room-ledger-tests-audit-key.pem')
   try {
     if (!existsSync(file)) {

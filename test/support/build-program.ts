@@ -10,7 +10,7 @@ const sources = [
   'apps',
   'libs',
   'test/support/bundle-program.ts',
-  'test/support/own-addresses.ts',
+  'test/support/network-guard.ts',
   'tsconfig.json',
   'package.json',
   'package-lock.json',

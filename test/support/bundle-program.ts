@@ -11,7 +11,7 @@ const entries = [
   'apps/sandbox/src/main',
   'libs/store/src/sqlite/copy-file',
   'libs/store/src/sqlite/integrity',
-  'test/support/own-addresses',
+  'test/support/network-guard',
 ]
 /** Files that are copied unchanged, because the programs read or run them as source. */
 const copiedFiles = ['package.json', 'libs/store/src/projections', 'libs/audit/verify.mjs', 'libs/audit/verify.html']

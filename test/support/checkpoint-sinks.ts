@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeCertificate } from '../double/certificate.js'
+import { createCertificate } from '../double/certificate.js'
 
 /** A checkpoint sink whose contents a test can inspect. */
 export interface TestCheckpointSink {
@@ -27,8 +27,8 @@ export const createDirectoryTestSink = async (): Promise<TestCheckpointSink> => 
 const authorization = `Basic ${Buffer.from('ledger:p@ss').toString('base64')}`
 
 /** Starts an HTTPS sink that stores and serves files under `/of/this`. It requires a password and a token in the query string. */
-export const startHttpsTestSink = async (): Promise<TestCheckpointSink & { readonly held: Map<string, string> }> => {
-  const { cert, key, caFile, remove } = await makeCertificate()
+export const startHttpsTestSink = async (): Promise<TestCheckpointSink & { readonly files: Map<string, string> }> => {
+  const { cert, key, caFile, remove } = await createCertificate()
   const files = new Map<string, string>()
   const server = createServer({ cert, key }, async (request, response) => {
     const [, name, query] = /^\/of\/this\/([^/?]+)\?(.*)$/.exec(request.url ?? '') ?? []
@@ -46,7 +46,7 @@ export const startHttpsTestSink = async (): Promise<TestCheckpointSink & { reado
   const { port } = server.address() as AddressInfo
   return {
     env: { AUDIT_CHECKPOINT_SINK: `https://ledger:p%40ss@127.0.0.1:${port}/of/this/?token=t`, NODE_EXTRA_CA_CERTS: caFile },
-    held: files,
+    files,
     read: async (name) => files.get(name),
     close: async () => {
       server.closeAllConnections()

@@ -37,7 +37,7 @@ export const openCollector = async () => {
     /** Returns the number of batches received. */
     batches: (): number => bodies.length,
     /** Sets the status of future responses. With `never`, the collector stops responding. */
-    answerWith: (newStatus: typeof status): void => void (status = newStatus),
+    respondWith: (newStatus: typeof status): void => void (status = newStatus),
     close: async (): Promise<void> => {
       server.closeAllConnections()
       server.close()

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect } from 'vitest'
-import { codeOf, startForeign, type ForeignProgram } from './how-to.js'
+import { readCodeBlock, startExternalProgram, type ExternalProgram } from './documented-programs.js'
 import { eventually, type World } from './world.js'
 
 export interface ConsumerOptions {
@@ -14,7 +14,7 @@ export interface ConsumerOptions {
   readonly command: string
   readonly env: Readonly<Record<string, string>>
   /** Returns the IDs of the events that the consumer has recorded as handled. */
-  handled(directory: string): readonly string[]
+  readHandledIds(directory: string): readonly string[]
   /** Whether the consumer stores copies of events and deletes them when an account is erased. */
   readonly keepsCopies?: boolean
 }
@@ -90,14 +90,14 @@ const createCallbackWriter = (world: World, roomPrefix: string) => {
 export const verifyDocumentedConsumer = async (
   world: World,
   roomPrefix: string,
-  { page, file, command, env, handled: readHandledIds, keepsCopies = false }: ConsumerOptions,
+  { page, file, command, env, readHandledIds, keepsCopies = false }: ConsumerOptions,
 ): Promise<void> => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-consumer-'))
   await symlink(resolve('node_modules'), join(directory, 'node_modules'), 'junction')
-  await writeFile(join(directory, file), await codeOf(page, `${file}:`))
-  const consumers: ForeignProgram[] = []
-  const start = (): ForeignProgram => {
-    const program = startForeign(command, [file], { cwd: directory, env })
+  await writeFile(join(directory, file), await readCodeBlock(page, `${file}:`))
+  const consumers: ExternalProgram[] = []
+  const start = (): ExternalProgram => {
+    const program = startExternalProgram(command, [file], { cwd: directory, env })
     consumers.push(program)
     return program
   }

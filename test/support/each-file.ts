@@ -1,14 +1,14 @@
 import { configureGlobal } from 'fast-check'
 import { afterEach } from 'vitest'
-import { isAll } from './random-cases.js'
+import { isFullTestRun } from './random-cases.js'
 
-if (!isAll) {
+if (!isFullTestRun) {
   configureGlobal({ seed: 1 })
 }
 
 // This module runs before each test file. Test files share a process, so globals are patched only once.
 const processState = globalThis as { foreignAddresses?: string[]; originalSetTimeout?: typeof setTimeout }
-processState.foreignAddresses ??= (await import('./own-addresses.js')).foreignAddresses
+processState.foreignAddresses ??= (await import('./network-guard.js')).foreignAddresses
 // A leaked fake clock would hang later tests. Vitest restores each spy at the end of a file, even a spy on an uninstalled fake clock.
 processState.originalSetTimeout ??= setTimeout
 if (setTimeout !== processState.originalSetTimeout) {

@@ -16,12 +16,12 @@ import { silentLogger } from './test-logger.js'
 
 export const now = (): string => new Date().toISOString()
 const stamp = { sdkAppId: 1, now }
-export const by = { kind: 'apiKey', id: 'dpo' } as const
+export const erasureRequester = { kind: 'apiKey', id: 'dpo' } as const
 export const quickRetries = { initialMs: 5, maxMs: 20 }
-export const soon = { interval: 10, timeout: 30_000 }
+export const pollOptions = { interval: 10, timeout: 30_000 }
 
 /** Opens a store. The fixture reads only events written after this call, because test runs on a real server share the store. */
-export const openFixture = async () => {
+export const openErasureFixture = async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
   const testStore = await openTestStore(directory)
   const connect = async (): Promise<EventStore> => (await openEventStoreDb({ connectionString: testStore.url })).store
@@ -65,11 +65,11 @@ export const openFixture = async () => {
   }
 
   /** Records the calls to the fake derived file below, which replaces the real derived files and caches. */
-  const forgotten = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
+  const derivedFileCalls = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
   const derivedFile = {
-    rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => forgotten.streams.add(stream)),
-    rebuild: async () => void (forgotten.isRebuilt = true),
-    compact: async () => void (forgotten.isCompacted = true),
+    rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => derivedFileCalls.streams.add(stream)),
+    rebuild: async () => void (derivedFileCalls.isRebuilt = true),
+    compact: async () => void (derivedFileCalls.isCompacted = true),
   }
   const dependencies = {
     stamp,
@@ -79,12 +79,12 @@ export const openFixture = async () => {
     logger: silentLogger,
   }
   return {
-    folder: directory,
+    directory,
     store,
-    unique: uniqueSuffix,
+    uniqueSuffix,
     account: `xyzzy${uniqueSuffix}`,
-    parts: dependencies,
-    forgotten,
+    dependencies,
+    derivedFileCalls,
     recordFact,
     recordLife,
     append,
@@ -92,13 +92,13 @@ export const openFixture = async () => {
     close,
   }
 }
-export type Fixture = Awaited<ReturnType<typeof openFixture>>
+export type ErasureFixture = Awaited<ReturnType<typeof openErasureFixture>>
 
-export const textOf = (events: readonly RecordedEvent[]): string =>
+export const serializeEvents = (events: readonly RecordedEvent[]): string =>
   JSON.stringify(events.map(({ stream, id, data, metadata }) => [stream, id, data, metadata]))
 
 /** Checks that the `SubjectErased` events cover each erased event exactly once. */
-export const expectRecorded = (events: readonly RecordedEvent[], count: number): void => {
+export const expectErasuresRecorded = (events: readonly RecordedEvent[], count: number): void => {
   const erasedHashes = events
     .filter(({ metadata }) => 'erasure' in metadata)
     .map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64'))
@@ -108,9 +108,12 @@ export const expectRecorded = (events: readonly RecordedEvent[], count: number):
 }
 
 /** Runs the scenario once for each write, with a fault at that write. @returns the number of writes */
-export const forEachWrite = async (when: WriteFault['when'], scenario: (fixture: Fixture, fault: WriteFault) => Promise<boolean>) => {
+export const forEachWrite = async (
+  when: WriteFault['when'],
+  scenario: (fixture: ErasureFixture, fault: WriteFault) => Promise<boolean>,
+) => {
   for (let write = 1; ; write += 1) {
-    const fixture = await openFixture()
+    const fixture = await openErasureFixture()
     const hasFailed = await scenario(fixture, { write, when }).catch((cause: unknown) => {
       throw new Error(`The run with a fault ${when} write ${write} failed`, { cause })
     })

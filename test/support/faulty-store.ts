@@ -6,13 +6,13 @@ export interface WriteFault {
   /** Whether the error comes before or after the write takes effect. */
   readonly when: 'before' | 'after'
   /** Whether all later writes fail too, until `repair` is called. */
-  readonly isLasting?: boolean
+  readonly isPersistent?: boolean
 }
 
 /** Wraps a store so that one of its appends, rewrites, and compactions fails. */
-export const withWriteFault = (store: EventStore, { write, when, isLasting = false }: WriteFault) => {
+export const withWriteFault = (store: EventStore, { write, when, isPersistent = false }: WriteFault) => {
   let writeCount = 0
-  let isBroken = isLasting
+  let isBroken = isPersistent
   const wrap =
     <Args extends unknown[], Result>(perform: (...args: Args) => Promise<Result>) =>
     async (...args: Args): Promise<Result> => {

@@ -11,7 +11,7 @@ let portOffset = randomInt(portsPerProcess)
  * Returns a free port that stays free while nothing listens on it. Linux assigns no ephemeral ports below 32768 (see
  * ip_local_port_range in ip(7)), so a server can stop and restart on the same port.
  */
-export const freePort = async (): Promise<number> => {
+export const findFreePort = async (): Promise<number> => {
   for (;;) {
     const port = firstPort + ((portOffset += 1) % portsPerProcess)
     const server = createServer().listen(port, '127.0.0.1')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 
 /** A disk that a test can fill up and free again. */
 export interface FillableDisk {
-  readonly folder: string
+  readonly directory: string
   /** @param pid the process whose writes should fail */
   fill(pid: number): void
   free(pid: number): void
@@ -34,7 +34,7 @@ const smallFileSystem: FullDiskSimulation = {
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', directory])
     const filler = join(directory, 'filler')
     return {
-      folder: directory,
+      directory,
       fill: () => {
         const file = openSync(filler, 'w')
         try {
@@ -67,7 +67,7 @@ const writeUntilFull = (file: number, bytes: Buffer): void => {
 const fileSizeLimit: FullDiskSimulation = {
   name: 'a limit of the size of files (EFBIG)',
   make: (directory) => ({
-    folder: directory,
+    directory,
     fill: (pid) => void execFileSync('prlimit', ['--pid', String(pid), '--fsize=4096:unlimited']),
     free: (pid) => void execFileSync('prlimit', ['--pid', String(pid), '--fsize=unlimited:unlimited']),
     close: () => undefined,

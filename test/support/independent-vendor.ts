@@ -158,7 +158,7 @@ export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey
     acknowledgements,
     /** While enabled, writes take effect but get an immediate 502 response. */
     breakGateway: (isBroken: boolean): void => void (isGatewayBroken = isBroken),
-    callBackAt: (url: string): void => void (callbackUrl = url),
+    setCallbackUrl: (url: string): void => void (callbackUrl = url),
     close: async (): Promise<void> => {
       server.close()
       server.closeAllConnections()

@@ -5,8 +5,8 @@ import { startService } from '../../apps/service/src/startup/start.js'
 import type { EventToAppend, RecordedEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { buildLoadCallback, createCallbackClient } from './vendor-load.js'
-import { settingsFor } from './settings-for.js'
-import { readLogOf } from './test-store.js'
+import { buildTestSettings } from './test-settings.js'
+import { readStoreEvents } from './test-store.js'
 
 /** The number of concurrent appends. The store commits them in batches of 500. */
 const concurrency = 2_000
@@ -14,16 +14,16 @@ const concurrency = 2_000
 /**
  * Fills a SQLite store with the events that the service would have written for `count` callbacks. Each room is created and
  * then changes owner repeatedly.
- * @param options.folder a directory for the temporary files of the service that produces the sample events. They are removed afterward.
+ * @param options.directory a directory for the temporary files of the service that produces the sample events. They are removed afterward.
  */
 export const writeManyEvents = async (options: {
   readonly file: string
-  readonly folder: string
+  readonly directory: string
   readonly count: number
   readonly rooms: number
   readonly startedAt: number
 }): Promise<void> => {
-  const { file, folder: directory, count, rooms, startedAt } = options
+  const { file, directory, count, rooms, startedAt } = options
   const createEvent = createEventFactory(await recordSampleEvents(directory))
   const store = await openSqliteEventStore(file)
   try {
@@ -48,7 +48,7 @@ const recordSampleEvents = async (directory: string): Promise<readonly RecordedE
   await mkdir(sampleDirectory, { recursive: true })
   await writeFile(join(sampleDirectory, 'keys.json'), '[]')
   const url = `sqlite:${join(sampleDirectory, 'room-ledger.db')}`
-  const service = await startService({ ...settingsFor(sampleDirectory), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
+  const service = await startService({ ...buildTestSettings(sampleDirectory), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
   const vendor = createCallbackClient(service.url, 1)
   // The room ID is derived from the start time, and both samples must be about the same room.
   const startedAt = Date.now()
@@ -57,7 +57,7 @@ const recordSampleEvents = async (directory: string): Promise<readonly RecordedE
   }
   await vendor.close()
   await service.stop()
-  const samples = await readLogOf(url, 'room-')
+  const samples = await readStoreEvents(url, 'room-')
   await rm(sampleDirectory, { recursive: true, force: true })
   return samples
 }

@@ -69,7 +69,7 @@ export interface MigrationRun {
   kill(): void
   hasEnded(): boolean
   /** Lowers the scheduling priority of the migration process. */
-  letOthersGoFirst(): void
+  lowerPriority(): void
 }
 
 /** Runs `room-ledger migrate` as a child process. */
@@ -78,7 +78,7 @@ export const runMigration = (from: string, to: string, env: Readonly<Record<stri
   return {
     ended: program.ended.then(({ code }) => ({ code, stdout: program.stdout(), stderr: program.stderr() })),
     kill: () => program.kill('SIGKILL'),
-    letOthersGoFirst: () => setPriority(program.pid, constants.priority.PRIORITY_BELOW_NORMAL),
+    lowerPriority: () => setPriority(program.pid, constants.priority.PRIORITY_BELOW_NORMAL),
     hasEnded: program.hasEnded,
   }
 }

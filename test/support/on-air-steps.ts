@@ -3,14 +3,14 @@ import type { World } from './world.js'
 export const seatsCommand = 'Mic.CallbackAfterSeatInfoChanged'
 export const memberCommand = 'Live.CallbackAfterMemberStateChanged'
 
-export const createBody = (RoomId: string, owner: string, EventTime: number) => ({
+export const buildCreateCallback = (RoomId: string, owner: string, EventTime: number) => ({
   CallbackCommand: 'Live.CallbackAfterCreateRoom',
   RoomInfo: { RoomId, Owner_Account: owner },
   Operator_Account: owner,
   EventTime,
 })
 
-export const destroyBody = (RoomId: string, EventTime: number) => ({
+export const buildDestroyCallback = (RoomId: string, EventTime: number) => ({
   CallbackCommand: 'Live.CallbackAfterDestroyRoom',
   RoomId,
   EventType: 'DestroyByUser',
@@ -18,14 +18,14 @@ export const destroyBody = (RoomId: string, EventTime: number) => ({
 })
 
 /** @param holders the account in each listed seat, or null for a free seat */
-export const seatsBody = (RoomId: string, holders: Readonly<Record<number, string | null>>, EventTime: number) => ({
+export const buildSeatsCallback = (RoomId: string, holders: Readonly<Record<number, string | null>>, EventTime: number) => ({
   CallbackCommand: seatsCommand,
   RoomId,
   SeatList: Object.entries(holders).map(([index, account]) => ({ Index: Number(index), ...(account && { Member_Account: account }) })),
   EventTime,
 })
 
-export const memberBody = (RoomId: string, EventCause: string, accounts: readonly string[], EventTime: number) => ({
+export const buildMemberCallback = (RoomId: string, EventCause: string, accounts: readonly string[], EventTime: number) => ({
   CallbackCommand: memberCommand,
   RoomId,
   EventType: EventCause === 'Enter' || EventCause === 'HeartbeatRecover' ? 'Online' : 'Offline',

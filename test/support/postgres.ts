@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from './eventually.js'
-import { pathOf } from './needing.js'
+import { findProgramPath } from './required-programs.js'
 
 /** An empty database on the locally installed PostgreSQL, listening on a Unix socket in a temporary directory. */
 export interface Postgres {
@@ -24,12 +24,16 @@ export const startPostgres = async (): Promise<Postgres> => {
     chownSync(directory, user.uid, user.gid)
   }
   const dataDirectory = join(directory, 'data')
-  execFileSync(pathOf('initdb')!, ['-D', dataDirectory, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
+  execFileSync(findProgramPath('initdb')!, ['-D', dataDirectory, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
     ...user,
     cwd: directory,
     stdio: 'pipe',
   })
-  const server = spawn(pathOf('postgres')!, ['-D', dataDirectory, '-k', directory, '-h', ''], { ...user, cwd: directory, stdio: 'ignore' })
+  const server = spawn(findProgramPath('postgres')!, ['-D', dataDirectory, '-k', directory, '-h', ''], {
+    ...user,
+    cwd: directory,
+    stdio: 'ignore',
+  })
   const closePromise = once(server, 'close')
   const env = { PGHOST: directory, PGUSER: 'loader', PGDATABASE: 'postgres' }
   const query = (sql: string): readonly string[] =>

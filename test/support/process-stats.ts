@@ -3,10 +3,11 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 // These functions read /proc, so they work only on Linux.
 
 /** Returns the resident memory of a process, in megabytes. */
-export const residentMb = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
+export const readResidentMb = (pid: number): number =>
+  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 /** Returns the peak resident memory of a process, in megabytes. */
-export const peakResidentMb = (pid: number): number =>
+export const readPeakResidentMb = (pid: number): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 /** Returns the CPU time that a process has used, in milliseconds. /proc reports it in ticks of 10 ms. */

@@ -6,7 +6,7 @@ import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
 import { buildProgram } from './build-program.js'
 
 /** The directory that contains the bundled `dist`. The bundle is built when the first test that needs it is loaded. */
-export const built = await buildProgram()
+export const programBuildDirectory = await buildProgram()
 
 export interface Program {
   readonly pid: number
@@ -18,7 +18,7 @@ export interface Program {
    * Waits until standard output matches a pattern.
    * @throws Error with the output if the program exits first or two minutes pass
    */
-  shows(pattern: RegExp): Promise<RegExpExecArray>
+  waitForOutput(pattern: RegExp): Promise<RegExpExecArray>
   kill(signal: NodeJS.Signals): void
   hasEnded(): boolean
   /** Resolves with the exit code, signal, and running time when the program exits. */
@@ -31,7 +31,7 @@ export const serve = (cwd: string, env: Readonly<Record<string, string>>): Progr
 const preloadFlags = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
   // Use the bundled copy, because stripping the source's types would double Node's startup time.
-  join(built, 'dist/test/support/own-addresses.js'),
+  join(programBuildDirectory, 'dist/test/support/network-guard.js'),
 ].map((file) => `--import=${file}`)
 
 /**
@@ -42,7 +42,7 @@ export const runProgram = (
   args: readonly string[],
   env: Readonly<Record<string, string>>,
   cwd?: string,
-  buildDirectory = built,
+  buildDirectory = programBuildDirectory,
 ): Program => {
   const startedAt = performance.now()
   const child = spawn(
@@ -70,7 +70,7 @@ export const runProgram = (
     stdout: () => stdout,
     stderr: () => stderr,
     output,
-    shows: async (pattern) => {
+    waitForOutput: async (pattern) => {
       for (const deadline = Date.now() + 120_000; ;) {
         const match = pattern.exec(stdout)
         if (match) {
@@ -89,4 +89,4 @@ export const runProgram = (
 }
 
 /** Waits until the program is listening and returns its URL. */
-export const urlOf = async (program: Program): Promise<string> => (await program.shows(/listening on (http[^\s",]+)/))[1]!
+export const waitForUrl = async (program: Program): Promise<string> => (await program.waitForOutput(/listening on (http[^\s",]+)/))[1]!

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
-import { freePort } from './free-port.js'
+import { findFreePort } from './free-port.js'
 
 export interface Delivery {
   /** The path and query string. */
@@ -36,7 +36,7 @@ export const startReceiver = async (
     response.writeHead(status, headers).end(body)
   })
   const listen = async (port: number): Promise<void> => void (await once(server.listen(port, '127.0.0.1'), 'listening'))
-  const port = await freePort()
+  const port = await findFreePort()
   await listen(port)
   const close = async (): Promise<void> => {
     if (!server.listening) {
@@ -49,8 +49,8 @@ export const startReceiver = async (
     url: `http://127.0.0.1:${port}/events`,
     deliveries,
     /** Stops listening, so that connections are refused until the receiver is told to listen again. */
-    refuse: close,
-    listenAgain: (): Promise<void> => listen(port),
+    stopListening: close,
+    resumeListening: (): Promise<void> => listen(port),
     close,
   }
 }

@@ -5,7 +5,7 @@ import { expect } from 'vitest'
 import { getReadModelFilePath } from '#index/derived'
 import { startDouble, type Double } from '../double/index.js'
 import { callProgram } from './call-program.js'
-import { settingsFor } from './settings-for.js'
+import { buildTestSettings } from './test-settings.js'
 import { createWorld, eventually, type World } from './world.js'
 
 /** The admin URL of a real server with TLS. The tests create a user and change the default ACLs, so the server must be disposable. */
@@ -87,15 +87,15 @@ export const startSharedServer = async (
     double,
     ledgerUrl,
     get,
-    findListed: findListedRoom,
-    problemsOf: listProblemKinds,
+    findListedRoom,
+    listProblemKinds,
     waitForReadModels,
     create: (roomId: string) =>
       send({ CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId: roomId, Owner_Account: 'anna' } }),
     changeOwner: (roomId: string, from: string, to: string) =>
       send({ CallbackCommand: 'Live.CallbackAfterChangeOwner', RoomId: roomId, OriginalOwner_Account: from, CurrentOwner_Account: to }),
     /** Returns the first event of a stream, as a template for forgeries. */
-    readFirst: async (stream: string) => {
+    readFirstEvent: async (stream: string) => {
       const [{ event }] = (await Array.fromAsync(admin.readStream(stream, { maxCount: 1 }))) as [{ event: object }]
       return event as { type: string; data: Record<string, unknown>; metadata: Record<string, unknown> }
     },
@@ -106,18 +106,18 @@ export const startSharedServer = async (
       await expect.poll(() => listProblemKinds(roomId), { timeout: 20_000 }).toEqual(kinds)
     },
     /** Restarts the service without its read models, like a new instance. */
-    restartEmpty: async (): Promise<void> => {
+    restartWithoutReadModels: async (): Promise<void> => {
       await world.restart({}, () => {
         for (const name of ['directory', 'audit']) {
-          rmSync(getReadModelFilePath(settingsFor(world.folder).DATA_DIR, name))
+          rmSync(getReadModelFilePath(buildTestSettings(world.directory).DATA_DIR, name))
         }
       })
       await waitForReadModels()
     },
     scavenge: async (): Promise<void> => (double ? double.scavenge() : postAsAdmin('/admin/scavenge')),
     runCommand: (...args: readonly string[]) => {
-      const env = { ...settingsFor(world.folder, world.sandbox.url), EVENT_STORE_URL: ledgerUrl, PORT: new URL(world.url).port }
-      return callProgram(args, env, world.folder)
+      const env = { ...buildTestSettings(world.directory, world.sandbox.url), EVENT_STORE_URL: ledgerUrl, PORT: new URL(world.url).port }
+      return callProgram(args, env, world.directory)
     },
     close: async (): Promise<void> => {
       await world.close()
@@ -128,7 +128,7 @@ export const startSharedServer = async (
 }
 export type SharedServer = Awaited<ReturnType<typeof startSharedServer>>
 
-type Template = Awaited<ReturnType<SharedServer['readFirst']>>
+type Template = Awaited<ReturnType<SharedServer['readFirstEvent']>>
 
 const createJsonEvent = (type: string, data: unknown, metadata?: unknown): EventData =>
   jsonEvent({ type, data: data as never, metadata: metadata as never })

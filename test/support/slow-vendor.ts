@@ -29,9 +29,9 @@ export const createSlowVendor = async (delayMs: number) => {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     /** Sets the URL of the vendor that calls are forwarded to. */
-    standsBefore: (url: string): void => void (vendorUrl = url),
+    forwardTo: (url: string): void => void (vendorUrl = url),
     /** Returns a room's calls in arrival order. `together` is the number of its calls in flight on arrival, including that call. */
-    callsOf: (roomId: string) => calls.filter((call) => call.roomId === roomId),
+    listCalls: (roomId: string) => calls.filter((call) => call.roomId === roomId),
     close: (): Promise<unknown> => {
       server.closeAllConnections()
       return once(server.close(), 'close')

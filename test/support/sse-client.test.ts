@@ -18,7 +18,7 @@ const parseChunks = (chunks: readonly string[], lastEventId?: string) => {
   for (const chunk of chunks) {
     parser.feed(chunk)
   }
-  return { messages, comments, lastEventId: parser.lastEventId(), isMidEvent: parser.isWithin() }
+  return { messages, comments, lastEventId: parser.lastEventId(), isMidEvent: parser.isMidEvent() }
 }
 
 describe('SSE parser', () => {
@@ -86,12 +86,12 @@ describe('SSE client', () => {
     })
     const messages: SseMessage[] = []
     const onMessage = (message: SseMessage) => void messages.push(message)
-    const first = await openSse(url, { onMessage, cutAfterBytes: 60 })
+    const first = await openSse(url, { onMessage, disconnectAfterBytes: 60 })
     await first.ended
-    expect([first.lastEventId(), first.brokeWithin()]).toEqual(['2', true])
+    expect([first.lastEventId(), first.endedMidEvent()]).toEqual(['2', true])
     const second = await openSse(url, { onMessage, lastEventId: first.lastEventId() })
     await eventually(() => messages.length === 4)
-    second.cut()
+    second.disconnect()
     await second.ended
     expect(messages.map(({ data }) => data)).toEqual(['größe 1', 'größe 2', 'größe 3', 'größe 4'])
   })
@@ -108,10 +108,10 @@ describe('SSE client', () => {
     connection.stopReading()
     await new Promise((resolve) => setTimeout(resolve, 200))
     expect(isFlushed).toBe(false)
-    connection.readOn()
+    connection.resumeReading()
     await eventually(() => messages.length === count)
     expect(isFlushed).toBe(true)
-    connection.cut()
+    connection.disconnect()
   })
 
   it('reports heartbeats, and throws an error with the HTTP status if the response is not an event stream', async () => {
@@ -124,7 +124,7 @@ describe('SSE client', () => {
     const heartbeats: string[] = []
     const connection = await openSse(url, { onHeartbeat: (comment) => void heartbeats.push(comment) })
     await eventually(() => heartbeats.length === 1)
-    connection.cut()
+    connection.disconnect()
     await expect(openSse(`${url}/no`)).rejects.toEqual(new SseRejectedError(409, '{"status":409}'))
   })
 })

@@ -9,7 +9,7 @@ export interface SseOptions {
   /** The last event ID of an earlier connection, to resume from. */
   readonly lastEventId?: string | undefined
   /** Closes the connection after this many body bytes, even in the middle of an event. */
-  readonly cutAfterBytes?: number | undefined
+  readonly disconnectAfterBytes?: number | undefined
   readonly onMessage?: (message: SseMessage) => void
   readonly onHeartbeat?: (comment: string) => void
 }
@@ -18,11 +18,11 @@ export interface SseOptions {
 export interface SseConnection {
   lastEventId(): string | undefined
   /** Whether the connection ended in the middle of an event. */
-  brokeWithin(): boolean
+  endedMidEvent(): boolean
   /** Pauses reading. The sender can then write only as much as the network buffers hold. */
   stopReading(): void
-  readOn(): void
-  cut(): void
+  resumeReading(): void
+  disconnect(): void
   /** Resolves when either side closes the connection. */
   readonly ended: Promise<void>
 }
@@ -42,7 +42,7 @@ export class SseRejectedError extends Error {
  * @throws SseRejectedError if the response is not an event stream, or the connection error if there is no response
  */
 export const openSse = async (url: string, options: SseOptions = {}): Promise<SseConnection> => {
-  const { headers = {}, lastEventId, cutAfterBytes = Infinity, onMessage = () => undefined, onHeartbeat } = options
+  const { headers = {}, lastEventId, disconnectAfterBytes = Infinity, onMessage = () => undefined, onHeartbeat } = options
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const outgoingRequest = request(url, {
       headers: { Accept: 'text/event-stream', ...(lastEventId !== undefined && { 'Last-Event-ID': lastEventId }), ...headers },
@@ -56,7 +56,7 @@ export const openSse = async (url: string, options: SseOptions = {}): Promise<Ss
 
   const parser = createSseParser({ lastEventId, onMessage, ...(onHeartbeat && { onComment: onHeartbeat }) })
   const decoder = new TextDecoder()
-  let remainingBytes = cutAfterBytes
+  let remainingBytes = disconnectAfterBytes
   // Ignore chunks that still arrive after the connection was cut.
   response.on('data', (chunk: Buffer) => {
     if (remainingBytes <= 0) {
@@ -71,10 +71,10 @@ export const openSse = async (url: string, options: SseOptions = {}): Promise<Ss
   response.on('error', () => undefined)
   return {
     lastEventId: parser.lastEventId,
-    brokeWithin: parser.isWithin,
+    endedMidEvent: parser.isMidEvent,
     stopReading: () => void response.pause(),
-    readOn: () => void response.resume(),
-    cut: () => {
+    resumeReading: () => void response.resume(),
+    disconnect: () => {
       remainingBytes = 0
       response.destroy()
     },

@@ -62,7 +62,7 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
   return {
     lastEventId: (): string | undefined => dispatchedId,
     /** Whether the parser is in the middle of an event. */
-    isWithin: (): boolean => isMidEvent || partialLine !== '',
+    isMidEvent: (): boolean => isMidEvent || partialLine !== '',
     feed: (chunk: string): void => {
       const text = partialLine + chunk
       // A trailing CR may be the first half of a CRLF, so it waits for the next chunk.

@@ -6,7 +6,7 @@ export interface StubbornClient {
   readonly socket: Socket
   readonly text: () => string
   /** Resolves with the milliseconds from the first response byte until the connection was closed. */
-  readonly cutOff: Promise<number>
+  readonly closedAfterMs: Promise<number>
 }
 
 /** @param repeatedData the string to send every 100 ms while the connection is open */
@@ -22,11 +22,11 @@ export const connectStubbornClient = async (url: string, initialData: string, re
   })
   socket.write(initialData)
   const writeTimer = setInterval(() => socket.write(repeatedData), 100)
-  const cutOff = new Promise<number>((resolve) =>
+  const closedAfterMs = new Promise<number>((resolve) =>
     socket.once('close', () => {
       clearInterval(writeTimer)
       resolve(performance.now() - firstByteAt)
     }),
   )
-  return { socket, text: () => text, cutOff }
+  return { socket, text: () => text, closedAfterMs }
 }

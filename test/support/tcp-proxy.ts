@@ -5,11 +5,11 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 export interface TcpProxy {
   readonly url: string
   /** Resets every open connection. New connections are still accepted. */
-  cut(): void
+  resetConnections(): void
   /** Keeps existing connections open but discards their data, like a firewall that has lost their state. New connections work. */
-  drop(): void
+  discardTraffic(): void
   /** Returns the number of connections opened so far. */
-  opened(): number
+  connectionCount(): number
   close(): Promise<void>
 }
 
@@ -32,15 +32,15 @@ export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProx
     }
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const cut = (): void => sockets.forEach((socket) => void socket.resetAndDestroy())
+  const resetConnections = (): void => sockets.forEach((socket) => void socket.resetAndDestroy())
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    cut,
-    drop: () => sockets.forEach((socket) => void socket.unpipe().resume()),
-    opened: () => connectionCount,
+    resetConnections,
+    discardTraffic: () => sockets.forEach((socket) => void socket.unpipe().resume()),
+    connectionCount: () => connectionCount,
     close: async () => {
       const closePromise = once(server.close(), 'close')
-      cut()
+      resetConnections()
       await closePromise
     },
   }

@@ -8,7 +8,7 @@ import { startDouble, type Double } from '../double/index.js'
 export const engineUnderTest: 'eventstoredb' | 'sqlite' = process.env['TEST_ENGINE'] === 'eventstoredb' ? 'eventstoredb' : 'sqlite'
 
 /** The URL of a real EventStoreDB that is empty when the run starts. If it is unset, tests use the in-memory double. */
-export const realServer = process.env['TEST_EVENTSTORE_URL']
+export const realServerUrl = process.env['TEST_EVENTSTORE_URL']
 
 export interface StoredEvent {
   readonly id: string
@@ -19,8 +19,8 @@ export interface StoredEvent {
 }
 
 /** Reads the events of all streams with a prefix directly from the store, in log order. */
-export const readLogOf = async (url: string, prefix: string): Promise<RecordedEvent[]> =>
-  url.startsWith('sqlite:') ? readSqliteFile(url.slice('sqlite:'.length), prefix) : readServer(url, prefix)
+export const readStoreEvents = async (url: string, prefix: string): Promise<RecordedEvent[]> =>
+  url.startsWith('sqlite:') ? readSqliteFile(url.slice('sqlite:'.length), prefix) : readServerEvents(url, prefix)
 
 export interface TestStore {
   readonly url: string
@@ -41,11 +41,11 @@ export const openTestStore = async (directory: string, engine = engineUnderTest)
     const url = `sqlite:${file}`
     return { url, env: createEnv(url), events: async (prefix) => readSqliteFile(file, prefix), close: async () => undefined }
   }
-  if (realServer) {
+  if (realServerUrl) {
     return {
-      url: realServer,
-      env: createEnv(realServer),
-      events: (prefix) => readServer(realServer!, prefix),
+      url: realServerUrl,
+      env: createEnv(realServerUrl),
+      events: (prefix) => readServerEvents(realServerUrl!, prefix),
       close: async () => undefined,
     }
   }
@@ -54,7 +54,7 @@ export const openTestStore = async (directory: string, engine = engineUnderTest)
     double,
     url: double.url,
     env: createEnv(double.url),
-    events: (prefix) => readServer(double.url, prefix),
+    events: (prefix) => readServerEvents(double.url, prefix),
     close: () => double.close(),
   }
 }
@@ -80,7 +80,7 @@ const readSqliteFile = (file: string, prefix: string): RecordedEvent[] => {
 }
 
 /** Reads the events of all streams with a prefix from an EventStoreDB server, in log order. */
-export const readServer = async (connectionString: string, prefix: string): Promise<RecordedEvent[]> => {
+export const readServerEvents = async (connectionString: string, prefix: string): Promise<RecordedEvent[]> => {
   const store = await openEsdbStoreWithoutProjections({ connectionString })
   try {
     return await Array.fromAsync(store.readAll({ prefixes: [prefix] }))

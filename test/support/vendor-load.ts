@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
-import { sdkAppId, token } from './settings-for.js'
+import { sdkAppId, token } from './test-settings.js'
 
 /** Builds the nth callback of a run. Each room is created and then changes owner repeatedly. */
 export const buildLoadCallback = (rooms: number, n: number, startedAt: number) => {

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { readCpuTimeMs } from './process-stats.js'
-import { callWith } from './settings-for.js'
+import { createApiCaller } from './test-settings.js'
 import { type Program } from './program.js'
 
 /** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup does not skew measurements. */
 export const waitUntilServiceIdle = async (program: Program, url: string, secret: string, timeoutMs = 900_000): Promise<void> => {
-  const call = callWith(secret)
+  const call = createApiCaller(secret)
   const isBusy = async (): Promise<boolean> => {
     if ((await call(`${url}/health/ready`, 'GET')).status !== 200) {
       return true

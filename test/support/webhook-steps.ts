@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll } from 'vitest'
-import { keyEntry } from './keys-file.js'
+import { buildKeyEntry } from './keys-file.js'
 import { startReceiver, type Delivery } from './receiver.js'
 import { createWorld, eventually, type World } from './world.js'
 
@@ -15,18 +15,18 @@ export interface DeliveredEvent {
 }
 
 /** Sets up a webhook test file. Starts a service with several API keys, closes receivers after each test, and returns helpers. */
-export const webhookSteps = () => {
+export const setUpWebhookSteps = () => {
   let world: World
   const receivers: Awaited<ReturnType<typeof startReceiver>>[] = []
   beforeAll(async () => {
     world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })
-    const file = join(world.folder, 'owners.json')
+    const file = join(world.directory, 'owners.json')
     const keys = [
-      keyEntry('analytics', ['events:read']),
-      keyEntry('warehouse', ['events:read']),
-      keyEntry('pages', ['events:read']),
-      keyEntry('operator', ['events:read', 'admin']),
-      keyEntry('admin', ['admin']),
+      buildKeyEntry('analytics', ['events:read']),
+      buildKeyEntry('warehouse', ['events:read']),
+      buildKeyEntry('pages', ['events:read']),
+      buildKeyEntry('operator', ['events:read', 'admin']),
+      buildKeyEntry('admin', ['admin']),
     ]
     await writeFile(file, JSON.stringify(keys))
     await world.restart({ API_KEYS_FILE: file })
@@ -66,14 +66,14 @@ export const webhookSteps = () => {
     )
   return {
     world: (): World => world,
-    as: requestAs,
+    requestAs,
     put,
     post,
-    look: getWebhook,
+    getWebhook,
     rename,
-    eventsOf: listEvents,
-    revisions: getRevisions,
-    arrived: waitForEvents,
-    receiver: startTrackedReceiver,
+    listEvents,
+    getRevisions,
+    waitForEvents,
+    startReceiver: startTrackedReceiver,
   }
 }

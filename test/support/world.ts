@@ -8,17 +8,17 @@ import { startService, type RunningService } from '../../apps/service/src/startu
 import { signCallback } from '#live-engine/wire'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
 import { createValidatingClient } from './openapi-validation.js'
-import { allScopes, keyEntry } from './keys-file.js'
-import { adminAccount, sdkAppId, secretKey, settingsFor, token } from './settings-for.js'
+import { allScopes, buildKeyEntry } from './keys-file.js'
+import { adminAccount, sdkAppId, secretKey, buildTestSettings, token } from './test-settings.js'
 import { engineUnderTest, openTestStore, type TestStore } from './test-store.js'
 
 export { eventually } from './eventually.js'
-export { adminAccount, sdkAppId, secretKey, token } from './settings-for.js'
+export { adminAccount, sdkAppId, secretKey, token } from './test-settings.js'
 
 type Method = 'get' | 'post' | 'put' | 'patch' | 'delete'
 
 export interface World {
-  readonly folder: string
+  readonly directory: string
   readonly sandbox: Sandbox
   readonly store: TestStore
   /** An RFC 3339 timestamp. Older events belong to other tests that share the store. */
@@ -56,7 +56,7 @@ export const createWorld = async (
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const secret = randomBytes(12).toString('hex')
   const readerSecret = randomBytes(12).toString('hex')
-  const keys = [{ ...keyEntry(secret, allScopes, 'all'), mayActFor: true }, keyEntry(readerSecret, ['rooms:read'], 'reader')]
+  const keys = [{ ...buildKeyEntry(secret, allScopes, 'all'), mayActFor: true }, buildKeyEntry(readerSecret, ['rooms:read'], 'reader')]
   await writeFile(join(directory, 'keys.json'), JSON.stringify(keys))
   const startedAt = new Date().toISOString()
   const store = await openTestStore(directory, engine)
@@ -65,14 +65,20 @@ export const createWorld = async (
   let service: RunningService
 
   const start = async (overrides: Record<string, string> = {}): Promise<void> => {
-    service = await startService({ ...settingsFor(directory, sandbox.url), LOG_LEVEL: 'fatal', ...store.env, ...settings, ...overrides })
+    service = await startService({
+      ...buildTestSettings(directory, sandbox.url),
+      LOG_LEVEL: 'fatal',
+      ...store.env,
+      ...settings,
+      ...overrides,
+    })
     const path = settings['LIVE_CALLBACK_PATH_SECRET'] ? `/${settings['LIVE_CALLBACK_PATH_SECRET']}` : ''
     sandbox.setCallback(`${service.url}/callbacks/live${path}`, token)
   }
   await start()
 
   return {
-    folder: directory,
+    directory,
     sandbox,
     store,
     startedAt,

@@ -19,27 +19,22 @@ const createFakeAdopter = (
     list: async (next) => list(next, countCall(`page ${next}`)),
     close: async () => undefined,
   }
-  let advanced = 0
-  const advance = (count = 1): void => void (advanced += count)
-  return { adopter, asked: callCounts, advance, advanced: () => advanced }
+  let getProgress = 0
+  const advance = (count = 1): void => void (getProgress += count)
+  return { adopter, callCounts, advance, getProgress: () => getProgress }
 }
 const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${n}`)
 
 describe('adoptAllRooms', () => {
   it('counts each outcome separately and requests each room only once', async () => {
     const outcomes = ['adopted', 'known', 'absent', 'failed'] as const
-    const {
-      adopter,
-      asked: callCounts,
-      advance,
-      advanced,
-    } = createFakeAdopter((roomId) => {
+    const { adopter, callCounts, advance, getProgress } = createFakeAdopter((roomId) => {
       const outcome = outcomes[Number(roomId.slice(5)) % 4]!
       return outcome === 'failed' ? { outcome, reason: 'refused' } : { outcome }
     })
     const tally = await adoptAllRooms(adopter, createRoomIds(40), advance)
     expect(tally).toMatchObject({ adopted: 10, known: 10, untried: 0 })
-    expect([tally.absent.length, tally.failed.length, advanced()]).toEqual([10, 10, 40])
+    expect([tally.absent.length, tally.failed.length, getProgress()]).toEqual([10, 10, 40])
     expect(new Set(callCounts.values())).toEqual(new Set([1]))
   })
 
@@ -56,7 +51,7 @@ describe('adoptAllRooms', () => {
   })
 
   it('skips the remaining rooms after a fatal failure', async () => {
-    const { adopter, asked: callCounts, advance } = createFakeAdopter(() => ({ outcome: 'fatal', reason: '70009' }))
+    const { adopter, callCounts, advance } = createFakeAdopter(() => ({ outcome: 'fatal', reason: '70009' }))
     const { untried } = await adoptAllRooms(adopter, createRoomIds(100), advance)
     expect(untried).toBe(100 - callCounts.size)
     expect(callCounts.size).toBeLessThan(10)
@@ -72,8 +67,8 @@ describe('listPublicRooms', () => {
       '2': { roomIds: ['b', 'c'], next: '4' },
       '4': { roomIds: [], next: '' },
     }
-    const { adopter, advance, advanced } = createFakeAdopter(alreadyKnown, (next) => pages[next]!)
-    expect([await listPublicRooms(adopter, advance), advanced()]).toEqual([['a', 'b', 'c'], 3])
+    const { adopter, advance, getProgress } = createFakeAdopter(alreadyKnown, (next) => pages[next]!)
+    expect([await listPublicRooms(adopter, advance), getProgress()]).toEqual([['a', 'b', 'c'], 3])
   })
 
   it('stops if a cursor repeats', async () => {
@@ -87,11 +82,10 @@ describe('listPublicRooms', () => {
   })
 
   it('reports the error without retrying when fetching a page fails permanently', async () => {
-    const {
-      adopter,
-      asked: callCounts,
-      advance,
-    } = createFakeAdopter(alreadyKnown, () => ({ outcome: 'fatal', reason: 'the vendor returned error 60020' }))
+    const { adopter, callCounts, advance } = createFakeAdopter(alreadyKnown, () => ({
+      outcome: 'fatal',
+      reason: 'the vendor returned error 60020',
+    }))
     await expect(listPublicRooms(adopter, advance)).rejects.toThrow(/Cannot list the public rooms: the vendor returned error 60020/)
     expect(callCounts.get('page ')).toBe(1)
   })

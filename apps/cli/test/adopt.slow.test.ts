@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../../test/double/index.js'
-import { keyForTests } from '../../../test/support/audit-key.js'
+import { ensureTestSigningKey } from '../../../test/support/audit-key.js'
 import { callProgram } from '../../../test/support/call-program.js'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
-import { adminAccount, callWith, sdkAppId, secretKey, settingsFor, writeKey } from '../../../test/support/settings-for.js'
+import { adminAccount, createApiCaller, sdkAppId, secretKey, buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { serve, type Program } from '../../../test/support/program.js'
 
 let directory: string
@@ -18,7 +18,7 @@ beforeEach(async () => {
   await sandbox.listen(0)
   await writeKey(directory)
   env = {
-    ...settingsFor(directory, sandbox.url),
+    ...buildTestSettings(directory, sandbox.url),
     EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     LIVE_CALLBACK_TOKEN: '',
     LIVE_CALLBACK_UNSIGNED: 'allow',
@@ -54,14 +54,14 @@ const run = async (...args: string[]) => {
 /** Starts the service on the same store that the command writes to. */
 const startService = async (): Promise<{ service: Program; url: string }> => {
   const service = serve(directory, env)
-  const [, url] = await service.shows(/listening on (http:\/\/[\d.:]+)/)
+  const [, url] = await service.waitForOutput(/listening on (http:\/\/[\d.:]+)/)
   return { service, url: url! }
 }
 const stop = async (service: Program): Promise<void> => {
   service.kill('SIGTERM')
   expect((await service.ended).code).toBe(0)
 }
-const call = callWith('a-key-for-trying')
+const call = createApiCaller('a-key-for-trying')
 
 describe('room-ledger adopt while the service is stopped', () => {
   it('adds the rooms listed in a file, ignores comments and duplicates, and does not add them again on a second run', async () => {
@@ -171,7 +171,7 @@ describe('room-ledger adopt while the service is running', () => {
   it('writes rooms directly to EventStoreDB, where the service sees them immediately', async () => {
     const double = await startDouble()
     onTestFinished(() => double.close())
-    Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: keyForTests() })
+    Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey() })
     await createVendorRooms('one', 'two')
     const { service, url } = await startService()
     try {

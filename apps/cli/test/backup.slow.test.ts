@@ -15,14 +15,14 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
 import { startService } from '../../../test/support/sandbox.js'
-import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
+import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
 
 describe('the CLI, when backing up or restoring a ledger', () => {
   let directory: string
   const pathTo = (...names: string[]): string => join(directory, ...names)
   const getSettings = () => ({
-    ...settingsFor(directory),
+    ...buildTestSettings(directory),
     DATA_DIR: pathTo('data'),
     AUDIT_SIGNING_KEY_FILE: pathTo('data', 'audit-key.pem'),
   })

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../../test/support/free-port.js'
+import { findFreePort } from '../../../test/support/free-port.js'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { loadSettings } from '#platform'
@@ -187,7 +187,7 @@ describe("the doctor's SQLite store check", () => {
   it('reports a locked database as an error unless the service is running', async () => {
     const store = await openSqliteEventStore(getDatabasePath())
     onTestFinished(() => store.close())
-    const service = createServer((_, response) => void response.end('{}')).listen(await freePort(), '127.0.0.1')
+    const service = createServer((_, response) => void response.end('{}')).listen(await findFreePort(), '127.0.0.1')
     await once(service, 'listening')
     const serviceSettings = createSettings({ PORT: String((service.address() as AddressInfo).port) })
     expect(await checkEventStore(serviceSettings)).toMatchObject([

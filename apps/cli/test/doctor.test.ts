@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 import { callProgram } from '../../../test/support/call-program.js'
-import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/settings-for.js'
+import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/test-settings.js'
 
 const secrets = [secretKey, 'a-secret-callback-token', 'a-secret-callback-path', 'a-password']
 let directory: string

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { readSettings, withEnvFile } from '#platform/settings'
-import { codeOf } from '../../../test/support/how-to.js'
+import { readCodeBlock } from '../../../test/support/documented-programs.js'
 import { checkProductionReadiness } from '../src/doctor/doctor.js'
 
 /** Loads the settings from the examples on these pages as one `.env` file, with the placeholders filled in. */
 const loadDocumentedSettings = async (...pages: readonly (readonly [page: string, text: string])[]) => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-documented-'))
   onTestFinished(() => rm(directory, { recursive: true }))
-  const text = (await Promise.all(pages.map(([page, searchText]) => codeOf(`docs/how-to/${page}.md`, searchText)))).join('')
+  const text = (await Promise.all(pages.map(([page, searchText]) => readCodeBlock(`docs/how-to/${page}.md`, searchText)))).join('')
   const envFileContent = text.replace('APP_ID=…', 'APP_ID=1400000000').replaceAll('…', () => randomBytes(32).toString('hex'))
   await writeFile(join(directory, '.env'), envFileContent)
   return readSettings(withEnvFile({}, join(directory, '.env')))

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
-import { runProgram, serve, urlOf, type Program } from '../../../test/support/program.js'
-import { adminAccount, sdkAppId, secretKey, settingsFor, token, writeKey } from '../../../test/support/settings-for.js'
+import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/program.js'
+import { adminAccount, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../../test/support/test-settings.js'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 
 describe('the CLI, when exporting or verifying a ledger', () => {
@@ -40,8 +40,8 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     await sandbox.listen(0)
     ;({ secret } = await writeKey(directory))
     writeFileSync(pathTo('secret'), `${secret}\n`)
-    service = serve(directory, { ...settingsFor(directory, sandbox.url), EVENT_STORE_URL: `sqlite:${pathTo('ledger.db')}` })
-    url = await urlOf(service)
+    service = serve(directory, { ...buildTestSettings(directory, sandbox.url), EVENT_STORE_URL: `sqlite:${pathTo('ledger.db')}` })
+    url = await waitForUrl(service)
     sandbox.setCallback(`${url}/callbacks/live`, token)
     for (const roomId of ['one', 'two', 'three']) {
       await callApi('/v1/rooms', 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: `for ${roomId}` })

@@ -6,12 +6,12 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../../../test/double/index.js'
 import { eventually } from '../../../test/support/eventually.js'
-import { keyForTests } from '../../../test/support/audit-key.js'
+import { ensureTestSigningKey } from '../../../test/support/audit-key.js'
 import { callProgram } from '../../../test/support/call-program.js'
 import { startService } from '../../../test/support/sandbox.js'
-import { callWith, secretKey, settingsFor, writeKey } from '../../../test/support/settings-for.js'
-import { runProgram, serve, urlOf, type Program } from '../../../test/support/program.js'
-import { readLogOf } from '../../../test/support/test-store.js'
+import { createApiCaller, secretKey, buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
+import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/program.js'
+import { readStoreEvents } from '../../../test/support/test-store.js'
 
 const startedAt = Date.parse('2026-03-01T10:00:00.000Z')
 let directory: string
@@ -20,7 +20,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-import-'))
   await writeKey(directory)
   env = {
-    ...settingsFor(directory),
+    ...buildTestSettings(directory),
     EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     LIVE_CALLBACK_TOKEN: '',
     LIVE_CALLBACK_UNSIGNED: 'allow',
@@ -85,13 +85,13 @@ const withService = async (task: (url: string) => Promise<void>): Promise<void> 
 const withServiceProcess = async (task: (url: string) => Promise<void>): Promise<void> => {
   const service = serve(directory, env)
   try {
-    await task(await urlOf(service))
+    await task(await waitForUrl(service))
   } finally {
     service.kill('SIGTERM')
     expect((await service.ended).code).toBe(0)
   }
 }
-const call = callWith('a-key-for-trying')
+const call = createApiCaller('a-key-for-trying')
 const fetchOwnerTrail = async (url: string, roomId: string): Promise<unknown> => {
   const { body } = await call(`${url}/v1/rooms/${roomId}/owners`, 'GET')
   return [body.continuous, body.items.map(({ to }: { to: string }) => to)]
@@ -118,7 +118,7 @@ describe('importing approval callbacks (before-hooks)', () => {
     const file = writeInputFile(`${line}\n`.repeat(501))
     const keyFile = join(directory, 'admin.key')
     writeFileSync(keyFile, 'a-key-for-trying')
-    const countGifts = async (): Promise<number> => (await readLogOf(env['EVENT_STORE_URL']!, 'callbackKept-')).length
+    const countGifts = async (): Promise<number> => (await readStoreEvents(env['EVENT_STORE_URL']!, 'callbackKept-')).length
 
     await withService(async (url) => {
       expect((await run(file, '--service', url, '--key-file', keyFile)).code).toBe(0)
@@ -222,7 +222,7 @@ describe('importing while the service is stopped', () => {
   it('imports into EventStoreDB', async () => {
     const double = await startDouble()
     onTestFinished(() => double.close())
-    Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: keyForTests() })
+    Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey() })
     expect(await run(writeInputFile(buildCallbackLines(20).join('\n')))).toMatchObject({ code: 0, stdout: formatSummary(80, 0) })
     await withService(async (url) => expect(await fetchOwnerTrail(url, 'room-7')).toEqual(completeTrail))
   })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { openApiKeys } from '#platform/settings'
 import { callProgram } from '../../../test/support/call-program.js'
-import { keyEntry } from '../../../test/support/keys-file.js'
+import { buildKeyEntry } from '../../../test/support/keys-file.js'
 import { readKeyEntries, updateKeyEntries } from '../src/keys/keys-file.js'
 
 let directory: string
@@ -26,7 +26,7 @@ it('creates an API keys file that only its owner can read, and prints only the n
 })
 
 it('lists and removes API keys in a UTF-16 file, editing the file in place', async () => {
-  const entries = [keyEntry('first-secret', ['admin'], 'first'), keyEntry('second-secret', ['rooms:read'], 'second')]
+  const entries = [buildKeyEntry('first-secret', ['admin'], 'first'), buildKeyEntry('second-secret', ['rooms:read'], 'second')]
   writeFileSync(file, `\uFEFF${JSON.stringify(entries)}`, 'utf16le')
   const { ino, mode } = statSync(file)
 
@@ -44,7 +44,7 @@ it.each([
   ['an empty ID', ['add', '', '--scopes', 'admin'], 'id must be'],
   ['the removal of an unknown ID', ['remove', 'second'], 'has no key with the ID second'],
 ])('rejects %s and leaves the file unchanged', async (_, args, message) => {
-  const content = JSON.stringify([keyEntry('first-secret', ['admin'], 'first')])
+  const content = JSON.stringify([buildKeyEntry('first-secret', ['admin'], 'first')])
   writeFileSync(file, content)
 
   expect(await runKeys(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
@@ -63,8 +63,8 @@ it('reports an error that mentions API_KEYS_FILE if that variable is not set', a
 
 it('waits until another command has finished changing the API keys file', async () => {
   mkdirSync(`${file}.lock`)
-  const update = updateKeyEntries(file, (entries) => [...entries, keyEntry('second', ['admin'])])
-  writeFileSync(file, JSON.stringify([keyEntry('first', ['admin'])]))
+  const update = updateKeyEntries(file, (entries) => [...entries, buildKeyEntry('second', ['admin'])])
+  writeFileSync(file, JSON.stringify([buildKeyEntry('first', ['admin'])]))
   rmSync(`${file}.lock`, { recursive: true })
   await update
 
@@ -74,7 +74,7 @@ it('waits until another command has finished changing the API keys file', async 
 it('detects a change when Kubernetes swaps the symbolic link of a mounted secret', () => {
   const publish = (version: string): void => {
     mkdirSync(join(directory, version))
-    writeFileSync(join(directory, version, 'keys.json'), JSON.stringify([keyEntry(version, ['admin'])]), { mode: 0o644 })
+    writeFileSync(join(directory, version, 'keys.json'), JSON.stringify([buildKeyEntry(version, ['admin'])]), { mode: 0o644 })
     symlinkSync(version, join(directory, '..data_tmp'))
     renameSync(join(directory, '..data_tmp'), join(directory, '..data'))
   }

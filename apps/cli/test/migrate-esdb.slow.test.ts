@@ -74,7 +74,7 @@ it('does not lose, duplicate, or reorder events when the connection drops before
   })
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ copied: 120, difference: undefined })
   double.faults.clear()
-  expect(new Set(double.faults.met.map(({ kind }) => kind)).size).toBeGreaterThan(3)
+  expect(new Set(double.faults.injected.map(({ kind }) => kind)).size).toBeGreaterThan(3)
   expect(await readLogContent(server)).toEqual(await readLogContent(source))
 })
 

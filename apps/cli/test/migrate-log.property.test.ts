@@ -4,7 +4,7 @@ import { StoreUnavailableError, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { readLogContent, withoutProgress } from './migrate-fixture.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Generates logs with appends of one or more events, interleaved across several kinds of streams. */
 const logs = fc.array(
@@ -72,6 +72,6 @@ it('copies any log exactly, even if the migration crashes repeatedly and the tar
       expect(result).toMatchObject({ difference: undefined, source: { count: expected.length }, target: result.source })
       expect(result.found + result.copied).toBe(expected.length)
     }),
-    { numRuns: casesOf(1_000) },
+    { numRuns: scaleCaseCount(1_000) },
   )
 })

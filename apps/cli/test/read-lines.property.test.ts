@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readLines, readRecords, type InputRecord } from '../src/import/read-records.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 let directory: string
 let file: string
@@ -51,7 +51,7 @@ describe('reading a file line by line', () => {
           }
         },
       ),
-      { numRuns: casesOf(60) },
+      { numRuns: scaleCaseCount(60) },
     )
   })
 

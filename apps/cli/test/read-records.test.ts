@@ -6,7 +6,7 @@ import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readRecords } from '../src/import/read-records.js'
 import { fingerprintFile } from '../src/import/read-text.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 let directory: string
 let file: string
@@ -73,7 +73,7 @@ describe('readRecords', () => {
         const text = JSON.stringify(objects, null, indent)
         expect(await readValues(text)).toEqual(JSON.parse(text))
       }),
-      { numRuns: casesOf(100) },
+      { numRuns: scaleCaseCount(100) },
     )
   })
 

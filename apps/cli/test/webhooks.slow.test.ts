@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
-import { serve, urlOf, type Program } from '../../../test/support/program.js'
+import { serve, waitForUrl, type Program } from '../../../test/support/program.js'
 import { startReceiver } from '../../../test/support/receiver.js'
-import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
+import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 
 describe('room-ledger webhooks', () => {
   let directory: string
@@ -18,8 +18,8 @@ describe('room-ledger webhooks', () => {
     await writeKey(directory)
     writeFileSync(join(directory, 'key'), 'a-key-for-trying\n')
     receiver = await startReceiver((_delivery, count) => (count === 1 ? 204 : 500))
-    service = serve(directory, { ...settingsFor(directory), DELIVERY_ALLOW: '127.0.0.1', LOG_LEVEL: 'debug' })
-    url = await urlOf(service)
+    service = serve(directory, { ...buildTestSettings(directory), DELIVERY_ALLOW: '127.0.0.1', LOG_LEVEL: 'debug' })
+    url = await waitForUrl(service)
   })
   afterAll(async () => {
     service.kill('SIGTERM')

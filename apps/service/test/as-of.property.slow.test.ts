@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { referenceHistory } from '../../../libs/room/test/reference/history.js'
-import { referenceOwned, referenceTrail } from '../../../libs/room/test/reference/owners.js'
+import { referenceOwnerships, referenceTrail } from '../../../libs/room/test/reference/owners.js'
 import { referenceRoom } from '../../../libs/room/test/reference/room.js'
 import { openRoomIndex, type RoomIndex } from '#index'
 import type { EventStore, JsonObject } from '#store'
@@ -16,7 +16,7 @@ import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/g
 import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../src/rooms/queries/get-room-history.handler.js'
 import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.handler.js'
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
-import { readConsistencyStub } from './always-consistent.js'
+import { readConsistencyStub } from './read-consistency-stub.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
 describe('a point-in-time query on 1,000 random ledgers', () => {
@@ -92,7 +92,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
       const { cause: destroyCause, ...room } = { cause: undefined, ...expected?.room }
       const expectedResult = expected ? { ...room, destroyCause } : (getExpectedRefusal(sample) ?? 'room-not-known-at')
       expect({ result }).toMatchObject({ result: expectedResult })
-      expect(toSortedJson(Object(result).uncertain ?? [])).toEqual(toSortedJson(expected?.lacks ?? []))
+      expect(toSortedJson(Object(result).uncertain ?? [])).toEqual(toSortedJson(expected?.uncertainties ?? []))
     })
   })
 
@@ -164,7 +164,9 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
         .flatMap((otherSample) => {
           const facts = getKnownFacts({ ...otherSample, asOf })
           const ownerships =
-            asOf.at === undefined ? referenceTrail(facts).items.filter(({ to }) => to === account) : referenceOwned(facts, account, asOf.at)
+            asOf.at === undefined
+              ? referenceTrail(facts).items.filter(({ to }) => to === account)
+              : referenceOwnerships(facts, account, asOf.at)
           return ownerships.map((item) => ({
             room: otherSample.roomId,
             life: item.life,

@@ -3,10 +3,10 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { roomIndexSchema } from '../../../libs/index/src/schema.js'
-import { arbitraryLedgers, withTotals } from '../../../libs/room/test/ledgers.js'
+import { arbitraryLedgers, withStatistics } from '../../../libs/room/test/ledgers.js'
 import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
-import { casesOf, isAll } from '../../../test/support/random-cases.js'
+import { scaleCaseCount, isFullTestRun } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { BroadcastTotals, RoomIndex } from '#index'
 import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
@@ -15,7 +15,7 @@ import {
   SummarizeBroadcastsQuery,
   type BroadcastSummaryOptions,
 } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
-import { readConsistencyStub } from './always-consistent.js'
+import { readConsistencyStub } from './read-consistency-stub.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
@@ -69,14 +69,14 @@ const readAllPages = async (handler: SummarizeBroadcastsHandler, options: Broadc
 
 /** The 2,000 random cases are divided among several tests, so that each test stays far below the timeout on a busy machine. */
 const parts = [1, 2, 3, 4, 5, 6, 7, 8]
-const casesPerPart = casesOf(2000) / parts.length
+const casesPerPart = scaleCaseCount(2000) / parts.length
 
 describe('the broadcast summary', () => {
   afterEach(() => void vi.useRealTimers())
 
   it.each(parts)('matches the reference model on random ledgers, for every grouping and filter (part %i)', async (part) => {
     // Each part needs its own seed, or the parts would repeat the same cases. Read the clock before it is frozen.
-    const seed = isAll ? Date.now() % 2 ** 30 : part
+    const seed = isFullTestRun ? Date.now() % 2 ** 30 : part
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(
@@ -89,7 +89,7 @@ describe('the broadcast summary', () => {
           const rooms = ledgers.map(([facts, onAir], n) => ({
             onAir,
             roomId: `room ${n}`,
-            facts: facts.filter(hasPossibleTime).map(stretchOverDays).map(withTotals),
+            facts: facts.filter(hasPossibleTime).map(stretchOverDays).map(withStatistics),
           }))
           for (const { roomId, facts, onAir } of rooms) {
             const partialState = foldRoom(facts.slice(0, facts.length / 2))

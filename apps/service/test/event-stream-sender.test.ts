@@ -12,8 +12,8 @@ afterEach(() => fastify.close())
 
 interface TestServer {
   readonly url: string
-  readonly open: () => number
-  readonly behind: () => number
+  readonly openCount: () => number
+  readonly backloggedCount: () => number
   /** The number of chunks that the streams have produced. */
   readonly producedChunks: () => number
 }
@@ -51,41 +51,41 @@ const serve = async (options: EventStreamSenderOptions & { maxChunks?: number; i
   await fastify.listen({ port: 0, host: '127.0.0.1' })
   return {
     url: `http://127.0.0.1:${(fastify.server.address() as AddressInfo).port}/`,
-    open: () => sender.openCount,
-    behind: () => sender.backloggedCount,
+    openCount: () => sender.openCount,
+    backloggedCount: () => sender.backloggedCount,
     producedChunks: () => producedChunks,
   }
 }
 
 describe('EventStreamSender', () => {
   it('applies backpressure to a client that reads nothing, then disconnects it', async () => {
-    const { url, open, producedChunks } = await serve({ stallTimeoutMs: 300 })
+    const { url, openCount, producedChunks } = await serve({ stallTimeoutMs: 300 })
     const socket = createConnection(Number(new URL(url).port), '127.0.0.1').pause()
     socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
-    await eventually(open, (count) => count === 1)
-    await eventually(open, (count) => count === 0)
+    await eventually(openCount, (count) => count === 1)
+    await eventually(openCount, (count) => count === 0)
     // Socket buffers hold a few megabytes, and each chunk is 100 kB.
     expect(producedChunks()).toBeLessThan(200)
     socket.destroy()
   })
 
   it('keeps a slow client connected and counts it as backlogged', async () => {
-    const { url, open, behind } = await serve({ stallTimeoutMs: 5_000 })
+    const { url, openCount, backloggedCount } = await serve({ stallTimeoutMs: 5_000 })
     let messageCount = 0
     const client = await openSse(url, { onMessage: () => (messageCount += 1) })
     client.stopReading()
-    await eventually(behind, (count) => count === 1)
+    await eventually(backloggedCount, (count) => count === 1)
     for (const deadline = performance.now() + 6_000; performance.now() < deadline;) {
       await new Promise((resolve) => setTimeout(resolve, 150))
-      client.readOn()
+      client.resumeReading()
       await new Promise((resolve) => setTimeout(resolve, 50))
       client.stopReading()
     }
-    expect(open()).toBe(1)
+    expect(openCount()).toBe(1)
     expect(messageCount).toBeGreaterThan(0)
-    client.cut()
-    await eventually(open, (count) => count === 0)
-    expect(behind()).toBe(0)
+    client.disconnect()
+    await eventually(openCount, (count) => count === 0)
+    expect(backloggedCount()).toBe(0)
   })
 
   it('ends the stream when its credential is revoked', async () => {
@@ -95,13 +95,13 @@ describe('EventStreamSender', () => {
       checkCount += 1
       return allowed
     }
-    const { url, open } = await serve({ reauthenticateIntervalMs: 20, maxChunks: 1, isAllowed })
+    const { url, openCount } = await serve({ reauthenticateIntervalMs: 20, maxChunks: 1, isAllowed })
     const client = await openSse(url)
     await eventually(() => checkCount >= 3)
-    expect(open()).toBe(1)
+    expect(openCount()).toBe(1)
     allowed = false
     await client.ended
-    await eventually(open, (count) => count === 0)
+    await eventually(openCount, (count) => count === 0)
   })
 
   it.each([
@@ -111,8 +111,8 @@ describe('EventStreamSender', () => {
     const { url } = await serve({ ...limits, maxChunks: 1 })
     const client = await openSse(url)
     expect((await fetch(url)).status).toBe(status)
-    client.cut()
+    client.disconnect()
     const secondClient = await eventually(() => openSse(url).catch(() => undefined))
-    secondClient?.cut()
+    secondClient?.disconnect()
   })
 })

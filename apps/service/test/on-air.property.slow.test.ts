@@ -8,12 +8,12 @@ import {
   referenceTimeOnAir,
   type ReferencePeriod,
 } from '../../../libs/room/test/reference/on-air.js'
-import { casesOf, isAll } from '../../../test/support/random-cases.js'
+import { scaleCaseCount, isFullTestRun } from '../../../test/support/random-cases.js'
 import { indexBroadcasts } from './indexed-broadcasts.js'
 
-const firstSeed = isAll ? Date.now() % 2 ** 30 : 1
+const firstSeed = isFullTestRun ? Date.now() % 2 ** 30 : 1
 /** A failure names the room, and the room ID contains the seed that reproduces it. */
-const rooms = Array.from({ length: casesOf(2000) }, (_, index) => {
+const rooms = Array.from({ length: scaleCaseCount(2000) }, (_, index) => {
   const room = simulateRoom(firstSeed + index)
   return { ...room, roomId: `seed-${firstSeed + index}`, events: room.facts, lives: referenceBroadcasts(room.facts) }
 })

@@ -28,10 +28,10 @@ describe('the tracer, when the collector is failing', () => {
   }
 
   it('logs a single warning when several batches fail, and logs once more when the collector recovers', async () => {
-    collector.answerWith(400)
+    collector.respondWith(400)
     sendSpans(3 * batchSize)
     await eventually(() => collector.batches() === 3)
-    collector.answerWith(200)
+    collector.respondWith(200)
     sendSpans(batchSize)
     await eventually(() => collector.batches() === 4)
     await tracing.close()
@@ -42,7 +42,7 @@ describe('the tracer, when the collector is failing', () => {
   })
 
   it('does not wait for the export timeout at shutdown if the collector never responds', async () => {
-    collector.answerWith('never')
+    collector.respondWith('never')
     sendSpans(1)
     await tracing.close()
     expect(collector.batches()).toBe(1)

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
+import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { loadAndVerifySettings } from '../src/startup/verify-settings.js'
 
 /** On Linux, even the superuser cannot write to the first file or read the second. */
@@ -29,7 +29,7 @@ describe.runIf(process.platform === 'linux')('the file permission check at start
     }
     await mkdir(dirname(join(directory, name)), { recursive: true })
     await symlink(inaccessibleFile, join(directory, name))
-    const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
+    const settings = { ...buildTestSettings(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
     const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
     await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
   })
@@ -37,6 +37,6 @@ describe.runIf(process.platform === 'linux')('the file permission check at start
   it('reports no problem if all files are accessible', async () => {
     await writeKey(directory)
     await writeFile(join(directory, 'directory.db'), '')
-    expect(await loadAndVerifySettings(settingsFor(directory))).toMatchObject({ dataDir: directory })
+    expect(await loadAndVerifySettings(buildTestSettings(directory))).toMatchObject({ dataDir: directory })
   })
 })

@@ -5,15 +5,15 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
 import type { EventStore } from '#store'
 import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } from '../src/index.js'
-import { adoptTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
-import { createTestSigner, captureRefusal, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
+import { registerTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
+import { createTestSigner, captureSigningError, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
 
 describe('a checkpoint signer with external checkpoint storage (a sink)', () => {
   const signCheckpoint = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
     signNote(formatCheckpoint({ origin: name, size, root }), { name: origin, privateKey: key.privateKey })
   const setUp = async (events = 3) => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     await appendToStreams(store, ...Array.from({ length: events }, () => 'room-a'))
     const directory = join(createTestDirectory(), 'sink')
     return { store, key, directory, sink: openCheckpointSink(directory) }
@@ -43,7 +43,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     writeFileSync(join(directory, 'latest.txt'), signCheckpoint(key, 4, (await computeExpectedRoot(completeStore)).root))
 
     const signer = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(signer)).toMatchObject({
+    expect(await captureSigningError(signer)).toMatchObject({
       kind: 'inconsistent',
       message: expect.stringMatching(/4 events, but the log has only 3.*restored backup/),
     })
@@ -79,8 +79,8 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
   ])('refuses to sign if the sink contains %s', async (_, buildContent) => {
     const { store, key, directory, sink } = await setUp()
     mkdirSync(directory)
-    writeFileSync(join(directory, 'latest.txt'), buildContent(key, await adoptTestKey(createMemoryStore())))
-    expect(await captureRefusal(await createTestSigner(store, key, { sink }))).toMatchObject({ kind: 'inconsistent' })
+    writeFileSync(join(directory, 'latest.txt'), buildContent(key, await registerTestKey(createMemoryStore())))
+    expect(await captureSigningError(await createTestSigner(store, key, { sink }))).toMatchObject({ kind: 'inconsistent' })
     expect(await readCheckpointSizes(store)).toEqual([])
   })
 
@@ -90,7 +90,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     rmSync(directory, { recursive: true })
     await appendToStreams(store, 'room-a')
     const signer = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away', message: expect.stringContaining(directory) })
+    expect(await captureSigningError(signer)).toMatchObject({ kind: 'sink-away', message: expect.stringContaining(directory) })
     mkdirSync(directory)
     await signer.checkpointNow()
     expect(listFiles(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
@@ -107,7 +107,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
       put: async (size, note) => void (await rejectIfUnavailable(), storedNotes.set(size, note).set('latest', note)),
     }
     const signer = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away' })
+    expect(await captureSigningError(signer)).toMatchObject({ kind: 'sink-away' })
     isUnavailable = false
     await signer.checkpointNow()
     isUnavailable = true
@@ -137,7 +137,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     writeFileSync(join(directory, 'latest.txt'), 'hello')
     const signer = await createTestSigner(store, key, { sink })
     for (let n = 0; n < 2; n += 1) {
-      expect(await captureRefusal(signer)).toMatchObject({ kind: 'inconsistent' })
+      expect(await captureSigningError(signer)).toMatchObject({ kind: 'inconsistent' })
       expect(signer.messages.filter((message) => message.startsWith('Checkpoint signing is suspended: '))).toHaveLength(1)
     }
   })
@@ -146,7 +146,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
 describe('a Merkle tree that does not match an earlier checkpoint', () => {
   it('causes signing to be suspended if a rebuild shows that an event was altered', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
     const alteredStore: EventStore = {
@@ -162,7 +162,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     }
     const signer = await createTestSigner(alteredStore, key)
     await expectCaughtUp(signer.auditLog)
-    expect(await captureRefusal(signer)).toMatchObject({
+    expect(await captureSigningError(signer)).toMatchObject({
       kind: 'inconsistent',
       message: expect.stringMatching(/the store has a checkpoint of 3 events with the root/),
     })
@@ -171,7 +171,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
 
   it('is rebuilt without suspending signing if the tree is corrupt but the events are intact', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
     let isFirstSubscription = true

@@ -5,13 +5,13 @@ import type { EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble } from '../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
-import { adoptTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
-import { createTestSigner, captureRefusal, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
+import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
+import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
 
 describe('the checkpoint signer', () => {
   it('signs a checkpoint of the whole log on request, and reuses it until the log grows', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     const signer = await createTestSigner(store, key)
     await appendToStreams(store, 'room-a', 'others', 'room-b', 'auditAccess')
     const { size, root } = await computeExpectedRoot(store)
@@ -31,7 +31,7 @@ describe('the checkpoint signer', () => {
 
   it('signs a checkpoint of an empty log only on request', async () => {
     const store = createMemoryStore()
-    const signer = await createTestSigner(store, await adoptTestKey(store), { intervalMs: 50 })
+    const signer = await createTestSigner(store, await registerTestKey(store), { intervalMs: 50 })
     signer.start()
     await new Promise((resolve) => setTimeout(resolve, 200))
     expect(await readCheckpointSizes(store)).toEqual([])
@@ -40,7 +40,7 @@ describe('the checkpoint signer', () => {
 
   it('signs once per interval while the log grows, and once more at shutdown', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     const signer = await createTestSigner(store, key, { intervalMs: 100 })
     signer.start()
     for (let n = 1; n <= 3; n += 1) {
@@ -77,7 +77,7 @@ describe('the checkpoint signer', () => {
     ['on EventStoreDB', openEsdbTestStore],
   ])('does not sign duplicate or extra checkpoints when two instances share a store (%s)', async (_, openStore) => {
     const store = await openStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     const [a, b] = [await createTestSigner(store, key, { intervalMs: 200 }), await createTestSigner(store, key, { intervalMs: 200 })]
     a.start()
     b.start()
@@ -96,7 +96,7 @@ describe('the checkpoint signer', () => {
 
   it('returns the newer checkpoint when another instance signs concurrently', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     const otherSigner = await createTestSigner(store, key)
     let shouldInterrupt = true
     const interruptedStore: EventStore = {
@@ -117,7 +117,7 @@ describe('the checkpoint signer', () => {
 
   it('stores all checkpoints in order when two instances handle concurrent requests', async () => {
     const store = createMemoryStore()
-    const key = await adoptTestKey(store)
+    const key = await registerTestKey(store)
     const signers = [await createTestSigner(store, key), await createTestSigner(store, key)]
     const requests: Promise<{ note: string }>[] = []
     for (let n = 0; n < 30; n += 1) {
@@ -136,11 +136,11 @@ describe('the checkpoint signer', () => {
 describe('key rotation', () => {
   it('stops an instance that still has the old key from signing checkpoints', async () => {
     const store = createMemoryStore()
-    const oldKey = await adoptTestKey(store)
+    const oldKey = await registerTestKey(store)
     const signer = await createTestSigner(store, oldKey)
     await appendToStreams(store, 'room-a')
     await signer.checkpointNow()
-    const newKey = await adoptTestKey(createMemoryStore())
+    const newKey = await registerTestKey(createMemoryStore())
     const at = new Date().toISOString()
     const statements = signRotationStatement(
       { origin, from: oldKey.verifier.vkey, to: newKey.verifier.vkey, at },
@@ -148,7 +148,7 @@ describe('key rotation', () => {
     )
     expect(await registerSigningKey({ store, verifier: newKey.verifier, statements, now: () => at })).toMatchObject({ ok: true })
     await appendToStreams(store, 'room-a')
-    expect(await captureRefusal(signer)).toMatchObject({ kind: 'key-replaced' })
+    expect(await captureSigningError(signer)).toMatchObject({ kind: 'key-replaced' })
     expect(await readCheckpointSizes(store)).toEqual([1])
     expect(await (await createTestSigner(store, newKey)).checkpointNow()).toMatchObject({ size: 2 })
   })

@@ -18,7 +18,7 @@ import {
 } from './support/ledger.js'
 import { verifyConsistencyProof } from '../src/merkle/proofs.js'
 import { verifyInclusion } from './support/verify-proofs.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const auditedStreams = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', 'auditAccess', 'erasures']
 const unauditedStreams = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']
@@ -189,7 +189,7 @@ describe('a reopened audit log', () => {
         expect([auditLog.status().size, auditLog.root(size)]).toEqual([size, root])
         await auditLog.stop()
       }),
-      { numRuns: casesOf(40) },
+      { numRuns: scaleCaseCount(40) },
     )
   })
 })

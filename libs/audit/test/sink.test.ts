@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { startHttpsTestSink } from '../../../test/support/checkpoint-sinks.js'
-import { makeCertificate, type Certificate } from '../../../test/double/certificate.js'
+import { createCertificate, type Certificate } from '../../../test/double/certificate.js'
 import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
 
@@ -41,7 +41,7 @@ describe('checkpoint storage over HTTPS', () => {
   let certificate: Certificate
   let server: Server | undefined
   beforeAll(async () => {
-    certificate = await makeCertificate()
+    certificate = await createCertificate()
     setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
   })
   afterAll(() => {
@@ -66,7 +66,7 @@ describe('checkpoint storage over HTTPS', () => {
       const sink = openCheckpointSink(sinkServer.env['AUDIT_CHECKPOINT_SINK']!)
       expect(await sink.latest(true)).toBeUndefined()
       await sink.put(3, 'note 3\n')
-      expect([await sink.latest(true), [...sinkServer.held.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])
+      expect([await sink.latest(true), [...sinkServer.files.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])
     } finally {
       setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
       await sinkServer.close()

@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents, type ReceivedSseEvent } from './fixtures.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const name = 'reader-of-all'
 const types = ['OwnerChanged', 'RoomUpdated']
@@ -159,7 +159,7 @@ describe('a named consumer', () => {
           feed.stop()
         }
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 })

@@ -19,11 +19,14 @@ const actions = fc.array(
   ),
   { maxLength: 60 },
 )
-/** `cuts` lists how many chunks a reader receives before each reconnect. `dawdles` is its delay per chunk, in event loop iterations. */
-const readers = fc.array(fc.record({ filter: filters, cuts: fc.array(fc.integer({ min: 1, max: 4 })), dawdles: fc.nat({ max: 5 }) }), {
-  minLength: 1,
-  maxLength: 4,
-})
+/** `chunksPerConnection` lists how many chunks a reader receives before each reconnect. `delayTicks` is its delay per chunk, in event loop iterations. */
+const readers = fc.array(
+  fc.record({ filter: filters, chunksPerConnection: fc.array(fc.integer({ min: 1, max: 4 })), delayTicks: fc.nat({ max: 5 }) }),
+  {
+    minLength: 1,
+    maxLength: 4,
+  },
+)
 
 const waitForTicks = async (count: number): Promise<void> => {
   for (let n = 0; n < count; n += 1) {
@@ -45,15 +48,15 @@ describe('the feed', () => {
         const testEnd = new AbortController()
 
         const idsByReader: string[][] = readerConfigs.map(() => [])
-        const runReader = async ({ filter, cuts, dawdles }: (typeof readerConfigs)[number], index: number) => {
+        const runReader = async ({ filter, chunksPerConnection, delayTicks }: (typeof readerConfigs)[number], index: number) => {
           const receivedIds = idsByReader[index]!
           let lastCursor = 'start'
-          for (const chunkLimit of [...cuts, Infinity]) {
+          for (const chunkLimit of [...chunksPerConnection, Infinity]) {
             const connection = new AbortController()
             let chunkCount = 0
             const from = await locateOrThrow(feed, lastCursor)
             for await (const bytes of feed.follow({ from, filter, signal: AbortSignal.any([connection.signal, testEnd.signal]) })) {
-              await waitForTicks(dawdles)
+              await waitForTicks(delayTicks)
               for (const { data } of parseStream(bytes.toString())) {
                 receivedIds.push(data.id)
               }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
 import { created, record, roomEvent } from './support/room-events.js'
 
 const roomIds = ['r1', 'r2', 'r3']
@@ -14,13 +14,13 @@ const buildIndex = async () => {
   const file = join(createTempDirectory(), 'directory.db')
   const roomIndex = await startTestIndex(store, { file })
   await waitUntilCaughtUp(roomIndex)
-  const expectedRooms = itemsOf(roomIndex.listRooms({ limit: 10 }))
+  const expectedRooms = getPageItems(roomIndex.listRooms({ limit: 10 }))
   await roomIndex.stop()
-  return { store, file, answer: expectedRooms }
+  return { store, file, expectedRooms }
 }
 
 it('logs a warning and rebuilds the index if even one bit of its file changed while the service was stopped', async () => {
-  const { store, file, answer: expectedRooms } = await buildIndex()
+  const { store, file, expectedRooms } = await buildIndex()
   const original = readFileSync(file)
   const shutdownMarker = readFileSync(`${file}-seal`)
   for (let step = 0; step < 25; step += 1) {
@@ -30,7 +30,7 @@ it('logs a warning and rebuilds the index if even one bit of its file changed wh
     writeFileSync(`${file}-seal`, shutdownMarker)
     const roomIndex = await startTestIndex(store, { file })
     await waitUntilCaughtUp(roomIndex)
-    expect(itemsOf(roomIndex.listRooms({ limit: 10 }))).toEqual(expectedRooms)
+    expect(getPageItems(roomIndex.listRooms({ limit: 10 }))).toEqual(expectedRooms)
     expect(roomIndex.messages).toEqual([expect.stringMatching(/directory\.db .*Rebuilding it from the event log/)])
     await roomIndex.stop()
   }
@@ -46,9 +46,9 @@ it('removes the clean shutdown marker while the index is open, and restores it o
 })
 
 it('keeps using an intact index file when the clean shutdown marker is missing, for example after a crash', async () => {
-  const { store, file, answer: expectedRooms } = await buildIndex()
+  const { store, file, expectedRooms } = await buildIndex()
   rmSync(`${file}-seal`)
   const roomIndex = await startTestIndex(store, { file })
-  expect(itemsOf(roomIndex.listRooms({ limit: 10 }))).toEqual(expectedRooms)
+  expect(getPageItems(roomIndex.listRooms({ limit: 10 }))).toEqual(expectedRooms)
   expect(roomIndex.messages).toEqual([])
 })

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { RoomIndex } from '../src/index.js'
-import { itemsOf, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { at, created, destroyed, idOf, record, roomEvent } from './support/room-events.js'
+import { getPageItems, startTestIndex, waitUntilCaughtUp } from './support/open.js'
+import { at, created, destroyed, createDeterministicId, record, roomEvent } from './support/room-events.js'
 
 /** The clock of the instance that records the change is 5 seconds behind the newest event in the log. */
 const skewedTime = { recordedAt: at(95) }
@@ -13,12 +13,12 @@ const changes: Record<string, (store: EventStore) => Promise<unknown>> = {
   'an on-air event': (store) => {
     const { metadata } = roomEvent(destroyed('show'), 30, skewedTime)
     const data = { roomId: 'show', seats: [{ index: 0, account: 'anna' }] }
-    return store.append('onAir-show', [{ id: idOf('seats'), type: 'SeatsChanged', data, metadata }], 'any')
+    return store.append('onAir-show', [{ id: createDeterministicId('seats'), type: 'SeatsChanged', data, metadata }], 'any')
   },
 }
 
 const listChanged = (roomIndex: RoomIndex, recordedSince: string | undefined): readonly string[] =>
-  itemsOf(roomIndex.listBroadcasts({ limit: 9, recordedSince, sort: 'startedAt' })).map(({ roomId, life }) => `${roomId} ${life}`)
+  getPageItems(roomIndex.listBroadcasts({ limit: 9, recordedSince, sort: 'startedAt' })).map(({ roomId, life }) => `${roomId} ${life}`)
 
 describe('polling broadcasts with recordedSince', () => {
   it.each(Object.entries(changes))(

@@ -25,9 +25,9 @@ import {
 } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../src/index.js'
-import { waitUntilCaughtUp, readAllPages, createTempDirectory, itemsOf } from './support/open.js'
+import { waitUntilCaughtUp, readAllPages, createTempDirectory, getPageItems } from './support/open.js'
 import * as fixtures from './support/room-events.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
 const rooms = ['r1', 'r2', 'r3']
@@ -86,7 +86,7 @@ interface AppendStep {
 }
 const buildEvent = ({ input: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
   fixtures.roomEvent(event, second, {
-    id: fixtures.idOf(String(n)),
+    id: fixtures.createDeterministicId(String(n)),
     // This makes some callbacks more than a minute late.
     recordedAt: fixtures.at(40 + n),
     source: found || event.type === 'RoomObserved' ? 'reconciliation' : 'callback',
@@ -97,7 +97,11 @@ const buildEvent = ({ input: [, event], second, loose, found }: AppendStep, n: n
 /** Builds a review of an event, which may or may not have an anomaly. */
 const buildReview = (eventId: string, n: number): EventToAppend => {
   const data = { eventId, kinds: ['late-callback', 'owner-gap'], note: `${n}`, requestedBy: { kind: 'apiKey', id: 'auditor' } }
-  return { ...fixtures.roomEvent(fixtures.updated('', {}), 40 + n, { id: fixtures.idOf(String(n)) }), type: reviewEventType, data }
+  return {
+    ...fixtures.roomEvent(fixtures.updated('', {}), 40 + n, { id: fixtures.createDeterministicId(String(n)) }),
+    type: reviewEventType,
+    data,
+  }
 }
 
 /** Computes the expected state of each room by folding its whole stream at once. */
@@ -149,8 +153,8 @@ const expectIndexToMatchFullFold = async (roomIndex: RoomIndex, store: EventStor
   )
   for (const owner of accounts) {
     const ownedRoomIds = knownRooms.filter(([, { life }]) => life?.owner === owner).map(([id]) => id)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(ownedRoomIds)
-    const periods = itemsOf(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [
+    expect(getPageItems(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(ownedRoomIds)
+    const periods = getPageItems(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [
       id,
       life,
       since,
@@ -161,7 +165,7 @@ const expectIndexToMatchFullFold = async (roomIndex: RoomIndex, store: EventStor
     )
   }
   const operations = [...states.values()].flatMap((state) => state.operations).toSorted(compareNewestFirst)
-  expect(itemsOf(roomIndex.listOperations({ limit: 500 }))).toEqual(operations)
+  expect(getPageItems(roomIndex.listOperations({ limit: 500 }))).toEqual(operations)
   expect(roomIndex.openOperations({ limit: 500 })).toEqual(operations.filter(isOperationOpen).toReversed())
   expect(roomIndex.roomsToReconcile({ limit: 500 })).toEqual(
     [...states].flatMap(([id, state]) => (needsReconciliation(state) ? [id] : [])).toSorted(),
@@ -271,7 +275,7 @@ describe('the room index', () => {
               } else if (currentStep.kind === 'review' && 'of' in currentStep) {
                 const [reviewedStep, id] = [...roomByStep][currentStep.of % roomByStep.size] ?? []
                 if (id !== undefined) {
-                  await fixtures.record(store, id, buildReview(fixtures.idOf(String(reviewedStep)), n))
+                  await fixtures.record(store, id, buildReview(fixtures.createDeterministicId(String(reviewedStep)), n))
                 }
               } else if (currentStep.kind === 'wait') {
                 await waitUntilCaughtUp(roomIndex)
@@ -303,7 +307,7 @@ describe('the room index', () => {
           }
         },
       ),
-      { numRuns: casesOf(400), examples: [[callbackTiedWithCheck, 1, 1, undefined]] },
+      { numRuns: scaleCaseCount(400), examples: [[callbackTiedWithCheck, 1, 1, undefined]] },
     )
   })
 })

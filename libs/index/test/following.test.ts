@@ -3,7 +3,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex } from '../src/index.js'
 import { eventually } from '../../../test/support/eventually.js'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
 import { created, record, roomEvent, updated } from './support/room-events.js'
 
 const recordRoom = (store: EventStore, id: string): Promise<void> => record(store, id, roomEvent(created(id, 'anna'), 0))
@@ -14,7 +14,7 @@ describe('the room index, when following the event log', () => {
     const roomIndex = await startTestIndex(store)
     await recordRoom(store, 'r1')
     expect(await roomIndex.waitFor(await store.head(), 10_000)).toBe(true)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
+    expect(getPageItems(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
     expect(await roomIndex.waitFor((await store.head()) + 1n, 20)).toBe(false)
     expect(await roomIndex.waitFor(-1n, 0)).toBe(true)
 
@@ -32,7 +32,7 @@ describe('the room index, when following the event log', () => {
     const roomIndex = await startTestIndex(store)
     await waitUntilCaughtUp(roomIndex)
     expect(roomIndex.status()).toEqual({ position: 3n, caughtUp: true })
-    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
+    expect(getPageItems(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
   })
 
   it('removes only the room whose stream was deleted from the store', async () => {
@@ -50,7 +50,7 @@ describe('the room index, when following the event log', () => {
     await waitUntilCaughtUp(roomIndex)
     await recordRoom(memoryStore, 'r2')
     await waitUntilCaughtUp(roomIndex)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
+    expect(getPageItems(roomIndex.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
   })
 
   it('returns empty lists for an empty log', async () => {
@@ -84,7 +84,7 @@ describe('the room index, when following the event log', () => {
     }
     const roomIndex = await startTestIndex(flakyStore, { batchSize: 2 })
     await waitUntilCaughtUp(roomIndex)
-    expect(itemsOf(roomIndex.listRooms({ limit: 99 }))).toHaveLength(20)
+    expect(getPageItems(roomIndex.listRooms({ limit: 99 }))).toHaveLength(20)
     expect(roomIndex.messages.filter((message) => message.includes('the line broke'))).toHaveLength(3)
   })
 
@@ -98,7 +98,7 @@ describe('the room index, when following the event log', () => {
     await waitUntilCaughtUp(roomIndex)
     expect(roomIndex.messages).toEqual([expect.stringMatching(/room-r2 .*Upgrade Room Ledger/)])
     expect(
-      itemsOf(roomIndex.listRooms({ limit: 9 }))
+      getPageItems(roomIndex.listRooms({ limit: 9 }))
         .map(({ roomId }) => roomId)
         .toSorted(),
     ).toEqual(['r1', 'r3'])

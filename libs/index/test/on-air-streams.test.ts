@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { StreamAccessDeniedError, type EventStore, type JsonObject } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
-import { itemsOf, startTestIndex, waitUntilCaughtUp } from './support/open.js'
+import { getPageItems, startTestIndex, waitUntilCaughtUp } from './support/open.js'
 import { created, record, roomEvent } from './support/room-events.js'
 
 const recordSeats = (store: EventStore, roomId: string, data: JsonObject, schema = 1) => {
@@ -22,7 +22,7 @@ describe('indexing on-air streams', () => {
     await takeSeat(store, 'second')
 
     expect(await roomIndex.waitFor(await store.head(), 5_000)).toBe(true)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toHaveLength(2)
+    expect(getPageItems(roomIndex.listRooms({ limit: 9 }))).toHaveLength(2)
     expect(roomIndex.isParticipant('second', 'ben')).toBe(true)
     await eventually(() => roomIndex.listStreamProblems(9).length > 0)
     expect(roomIndex.listStreamProblems(9)).toMatchObject([{ stream: 'onAir-first', kind: 'unreadable' }])

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { foldRoom, toRoomEvent } from '#room'
 import type { OperationFilter } from '../src/index.js'
-import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, getPageItems, openTempStore } from './support/open.js'
 import {
   accepted,
   at,
   creationRequested,
   destroyed,
   destructionRequested,
-  idOf,
+  createDeterministicId,
   ownerChangeRequested,
   record,
   rejected,
@@ -31,7 +31,7 @@ const setUp = async () => {
     'r2',
     roomEvent(ownerChangeRequested('r2', 'op-c', { newOwner: 'berta' }), 3),
     roomEvent(destructionRequested('r2', 'op-d'), 5),
-    roomEvent(destroyed('r2'), 6, { id: idOf('end'), operationId: 'op-d', attribution: 'unique' }),
+    roomEvent(destroyed('r2'), 6, { id: createDeterministicId('end'), operationId: 'op-d', attribution: 'unique' }),
   )
   const roomIndex = await startTestIndex(store)
   await waitUntilCaughtUp(roomIndex)
@@ -52,7 +52,7 @@ describe('the operation index', () => {
     for await (const event of store.readStream('room-r2')) {
       events.push(toRoomEvent(event))
     }
-    expect(itemsOf(roomIndex.listOperations({ limit: 10, roomId: 'r2' }))).toEqual(foldRoom(events).operations.toReversed())
+    expect(getPageItems(roomIndex.listOperations({ limit: 10, roomId: 'r2' }))).toEqual(foldRoom(events).operations.toReversed())
   })
 
   it('lists only the operations that match a filter, newest first', async () => {

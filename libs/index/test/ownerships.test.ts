@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { EventToAppend } from '#store'
-import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
-import { at, created, destroyed, idOf, observed, ownerChanged, record, roomEvent, updated } from './support/room-events.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, getPageItems, openTempStore } from './support/open.js'
+import { at, created, destroyed, createDeterministicId, observed, ownerChanged, record, roomEvent, updated } from './support/room-events.js'
 
 const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   const store = await openTempStore()
@@ -11,13 +11,13 @@ const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   const roomIndex = await startTestIndex(store)
   await waitUntilCaughtUp(roomIndex)
   const listPeriods = (account: string) =>
-    itemsOf(roomIndex.ownerships(account, { limit: 100 })).map(({ roomId, life, since, until }) => [roomId, life, since, until])
-  return { store, roomIndex, of: listPeriods }
+    getPageItems(roomIndex.ownerships(account, { limit: 100 })).map(({ roomId, life, since, until }) => [roomId, life, since, until])
+  return { store, roomIndex, listPeriods }
 }
 
 describe("the query for an account's ownership periods", () => {
   it('lists ownership periods across all rooms and broadcasts, newest first', async () => {
-    const { roomIndex, of: listPeriods } = await setUp({
+    const { roomIndex, listPeriods } = await setUp({
       r1: [
         roomEvent(created('r1', 'anna'), 0),
         roomEvent(ownerChanged('r1', 'anna', 'berta'), 10),
@@ -41,9 +41,9 @@ describe("the query for an account's ownership periods", () => {
   })
 
   it("reports a null start time for the previous owner if the room's creation was never recorded", async () => {
-    const change = roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { id: idOf('change') })
-    const { roomIndex, of: listPeriods } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
-    expect(itemsOf(roomIndex.ownerships('anna', { limit: 9 }))).toEqual([
+    const change = roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { id: createDeterministicId('change') })
+    const { roomIndex, listPeriods } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
+    expect(getPageItems(roomIndex.ownerships('anna', { limit: 9 }))).toEqual([
       {
         roomId: 'r1',
         life: 1,
@@ -59,11 +59,7 @@ describe("the query for an account's ownership periods", () => {
   })
 
   it('lists a previous owner with an unknown start time, and fills in the time when the missing callback arrives', async () => {
-    const {
-      store,
-      roomIndex,
-      of: listPeriods,
-    } = await setUp({
+    const { store, roomIndex, listPeriods } = await setUp({
       r1: [roomEvent(created('r1', 'anna'), 0), roomEvent(ownerChanged('r1', 'berta', 'carla'), 20)],
     })
     expect(listPeriods('berta')).toEqual([['r1', 1, null, at(20)]])
@@ -76,7 +72,7 @@ describe("the query for an account's ownership periods", () => {
 
   it('does not list a period twice when a late callback contradicts an owner change that reconciliation found', async () => {
     const inferred = { source: 'reconciliation', timeSource: 'observed' } as const
-    const { of: listPeriods } = await setUp({
+    const { listPeriods } = await setUp({
       r1: [
         roomEvent(created('r1', 'anna'), 0),
         roomEvent(ownerChanged('r1', 'anna', 'carla'), 20, inferred),
@@ -87,7 +83,7 @@ describe("the query for an account's ownership periods", () => {
   })
 
   it('sorts a period with an unknown start time last', async () => {
-    const { of: listPeriods } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
+    const { listPeriods } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
     expect(listPeriods('anna')).toEqual([
       ['r2', 1, at(0), null],
       ['r1', 1, null, null],
@@ -95,7 +91,7 @@ describe("the query for an account's ownership periods", () => {
   })
 
   it("renumbers a room's broadcasts when a late event reveals an earlier broadcast", async () => {
-    const { store, roomIndex, of: listPeriods } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
+    const { store, roomIndex, listPeriods } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'x' }), 5, { recordedAt: at(20) }))
     await waitUntilCaughtUp(roomIndex)
     expect(listPeriods('anna')).toEqual([['r1', 2, at(10), null]])

@@ -5,12 +5,12 @@ import { describe, expect, it, vi } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../src/index.js'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
 import { created, record, roomEvent, updated } from './support/room-events.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
 const listRoomIds = (roomIndex: RoomIndex): string[] =>
-  itemsOf(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
+  getPageItems(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
 
 const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsWithOwner('anna', store, ids)
 const recordRoomsWithOwner = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
@@ -47,7 +47,7 @@ describe('a reopened index', () => {
     const secondIndex = await startTestIndex(store, options)
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'last' }), 20))
     await waitUntilCaughtUp(secondIndex)
-    expect(itemsOf(secondIndex.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
+    expect(getPageItems(secondIndex.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
   })
 
   it('serves queries before it is started, and resumes from its checkpoint', async () => {
@@ -63,7 +63,7 @@ describe('a reopened index', () => {
     await roomIndex.start()
     await waitUntilCaughtUp(roomIndex)
     expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3', 'r4'])
-    expect(itemsOf(roomIndex.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
+    expect(getPageItems(roomIndex.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
     expect(startPositions).toEqual([3n])
     expect(messages).toEqual([])
     await roomIndex.stop()
@@ -102,7 +102,7 @@ describe('a reopened index', () => {
     expect(roomIndex.messages.join()).toContain('another log')
     await waitUntilCaughtUp(roomIndex)
     expect(listRoomIds(roomIndex)).toEqual(ids.toSorted())
-    expect(itemsOf(roomIndex.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
+    expect(getPageItems(roomIndex.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
   })
 
   const corruptions: [string, (file: string) => void][] = [
@@ -173,7 +173,7 @@ describe('rebuilding the index', () => {
 
     await Promise.all([roomIndex.rebuild(), roomIndex.rebuild()])
     await waitUntilCaughtUp(roomIndex)
-    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId' }))).toMatchObject([
+    expect(getPageItems(roomIndex.listRooms({ limit: 9, sort: 'roomId' }))).toMatchObject([
       { roomId: 'r1', owner: 'anna' },
       { roomId: 'r2', owner: 'anna' },
       { roomId: 'r3', owner: 'anna' },

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import type { RoomIndex, IndexedRoom, RoomFilter, RoomSort } from '../src/index.js'
-import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, getPageItems, openTempStore } from './support/open.js'
 import {
   accepted,
   at,
   created,
   destroyed,
   destructionRequested,
-  idOf,
+  createDeterministicId,
   observed,
   ownerChanged,
   record,
@@ -18,7 +18,7 @@ import {
 } from './support/room-events.js'
 
 const listAllRooms = (roomIndex: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
-  itemsOf(roomIndex.listRooms({ limit: 500, ...filter }))
+  getPageItems(roomIndex.listRooms({ limit: 500, ...filter }))
 const getRoomIds = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
 
 const setUp = async (seed: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
@@ -33,13 +33,13 @@ it('uses the latest recordedAt for a broadcast when two simultaneous events are 
   const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(ownerChanged('r1', undefined, 'anna'), 0)))
   const metadataSet = (name: string, recordedSecond: number) =>
     roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, {
-      id: idOf(name),
+      id: createDeterministicId(name),
       recordedAt: at(recordedSecond),
     })
   // Simultaneous facts are ordered by ID.
   await record(roomIndex.store, 'r1', metadataSet('5', 5), metadataSet('6', 6))
   await waitUntilCaughtUp(roomIndex)
-  expect(itemsOf(roomIndex.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
+  expect(getPageItems(roomIndex.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
 })
 
 describe('the room list', () => {
@@ -54,7 +54,7 @@ describe('the room list', () => {
         roomEvent(updateRequested('r1', 'op-0', { roomName: 'Dance' }), 3),
         roomEvent(destructionRequested('r1', 'op-1'), 3),
         roomEvent(accepted('op-1'), 4),
-        roomEvent(destroyed('r1'), 5, { id: idOf('end'), operationId: 'op-1' }),
+        roomEvent(destroyed('r1'), 5, { id: createDeterministicId('end'), operationId: 'op-1' }),
       ),
     )
     const [row] = listAllRooms(roomIndex)
@@ -282,7 +282,7 @@ describe('paging through rooms', () => {
     await waitUntilCaughtUp(roomIndex)
 
     const cursor = 'nextCursor' in firstPage ? firstPage.nextCursor! : ''
-    const remainingIds = getRoomIds(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
+    const remainingIds = getRoomIds(getPageItems(roomIndex.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
     expect(remainingIds.filter((id) => id !== 'r-new')).toEqual([...allIds.slice(10), ...[allIds[0]!, allIds[9]!].toSorted()])
   })
 
@@ -307,7 +307,7 @@ describe('paging through rooms', () => {
     }
     expect(roomIndex.listOperations({ limit: 3, cursor })).toEqual(badCursor)
     expect(roomIndex.ownerships('anna', { limit: 3, cursor })).toEqual(badCursor)
-    expect(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor }))).toHaveLength(3)
+    expect(getPageItems(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor }))).toHaveLength(3)
   })
 })
 const badCursor = { refused: 'bad-cursor' }

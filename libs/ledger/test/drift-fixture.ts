@@ -27,13 +27,13 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
     await ledger.record(roomId, (state) => decideObservation(state, observation))
   }
   const vendor = { respond: ownedBy('anna') as (roomId: string) => RoomInfoResult | Promise<RoomInfoResult> }
-  const checked: string[] = []
+  const checkedRoomIds: string[] = []
   const errors: unknown[] = []
-  const found: (readonly [string, readonly RecordedFact[]])[] = []
+  const foundChanges: (readonly [string, readonly RecordedFact[]])[] = []
   const hold = createMassDeletionHold(store, now)
-  const held: number[] = []
+  const holdAlerts: number[] = []
   const drift = createDriftScan({
-    deletionGuard: createMassDeletionGuard(hold, ({ missing }) => void held.push(missing)),
+    deletionGuard: createMassDeletionGuard(hold, ({ missing }) => void holdAlerts.push(missing)),
     ledger,
     now,
     roomMutex: new KeyedMutex(),
@@ -41,7 +41,7 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
     pauses: { first: 20, max: 40, round: 0, held: 20 },
     live: {
       getRoomInfo: async ({ roomId }: { roomId: string }) => {
-        checked.push(roomId)
+        checkedRoomIds.push(roomId)
         return vendor.respond(roomId)
       },
     } as LiveEngineClient,
@@ -50,12 +50,12 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
     isBeingReconciled: () => false,
     isImporting: async () => false,
     quietMs: 0,
-    onCheck: (_result, roomId, facts) => void (facts.length > 0 && found.push([roomId, facts])),
+    onCheck: (_result, roomId, facts) => void (facts.length > 0 && foundChanges.push([roomId, facts])),
     onError: (error) => void errors.push(error),
     ...overrides,
   })
   onTestFinished(() => drift.stop())
-  return { drift, ledger, vendor, checked, errors, found, hold, held }
+  return { drift, ledger, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts }
 }
-export const countChecksPerRoom = (checked: readonly string[]) =>
-  Object.values(Object.groupBy(checked, (roomId) => roomId)).map((checks) => checks!.length)
+export const countChecksPerRoom = (checkedRoomIds: readonly string[]) =>
+  Object.values(Object.groupBy(checkedRoomIds, (roomId) => roomId)).map((checks) => checks!.length)

@@ -8,33 +8,33 @@ import { unreachable, countChecksPerRoom, setUpDriftScan, createRoomIds, ownedBy
 
 describe('the drift scan', () => {
   it('checks every room once per scan when the room list spans several pages', async () => {
-    const { drift, checked } = await setUpDriftScan(createRoomIds(5))
+    const { drift, checkedRoomIds } = await setUpDriftScan(createRoomIds(5))
     drift.start()
-    await eventually(() => checked.length >= 15)
-    expect(checked.slice(0, 15)).toEqual([...createRoomIds(5), ...createRoomIds(5), ...createRoomIds(5)])
+    await eventually(() => checkedRoomIds.length >= 15)
+    expect(checkedRoomIds.slice(0, 15)).toEqual([...createRoomIds(5), ...createRoomIds(5), ...createRoomIds(5)])
     expect(drift.lastRoundMs()).toBeGreaterThan(0)
   })
 
   it('starts at a random room and still checks all rooms', async () => {
-    const { drift, checked } = await setUpDriftScan(createRoomIds(5), { randomActiveRoom: () => 'room-002' })
+    const { drift, checkedRoomIds } = await setUpDriftScan(createRoomIds(5), { randomActiveRoom: () => 'room-002' })
     drift.start()
-    await eventually(() => checked.length >= 7)
-    expect(checked.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
+    await eventually(() => checkedRoomIds.length >= 7)
+    expect(checkedRoomIds.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
   })
 
   it('writes nothing for unchanged rooms', async () => {
-    const { drift, checked, ledger, found } = await setUpDriftScan(createRoomIds(3))
+    const { drift, checkedRoomIds, ledger, foundChanges } = await setUpDriftScan(createRoomIds(3))
     drift.start()
-    await eventually(() => checked.length >= 9)
+    await eventually(() => checkedRoomIds.length >= 9)
     for (const roomId of createRoomIds(3)) {
       expect((await ledger.load(roomId)).facts).toHaveLength(1)
     }
-    expect(found).toEqual([])
+    expect(foundChanges).toEqual([])
   })
 
   it('checks imported rooms only after the import has ended', async () => {
     let isImporting = true
-    const { drift, checked, ledger } = await setUpDriftScan(['imported', 'other'], { isImporting: async () => isImporting })
+    const { drift, checkedRoomIds, ledger } = await setUpDriftScan(['imported', 'other'], { isImporting: async () => isImporting })
     const callback = { command: 'c', receivedFrom: 'import', bodySha256: '', contentSha256: '', body: '' }
     const incoming = {
       id: randomUUID(),
@@ -48,14 +48,14 @@ describe('the drift scan', () => {
       decideVendorEvents(state, [{ ...incoming, fact, actor: { kind: 'account', id: 'anna' }, callback }]).flat(),
     )
     drift.start()
-    await eventually(() => checked.length >= 3)
-    expect(new Set(checked)).toEqual(new Set(['other']))
+    await eventually(() => checkedRoomIds.length >= 3)
+    expect(new Set(checkedRoomIds)).toEqual(new Set(['other']))
     isImporting = false
-    await eventually(() => checked.includes('imported'))
+    await eventually(() => checkedRoomIds.includes('imported'))
   })
 
   it('detects an owner change and a room destruction that no callback reported, and stores a time range for each', async () => {
-    const { drift, vendor, ledger, found } = await setUpDriftScan(['given', 'gone', 'same'])
+    const { drift, vendor, ledger, foundChanges } = await setUpDriftScan(['given', 'gone', 'same'])
     vendor.respond = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
     drift.start()
     const destroyedRoom = await eventually(
@@ -77,18 +77,18 @@ describe('the drift scan', () => {
       { type: 'OwnerChanged', data: { from: 'anna', to: 'ben' }, metadata: { source: 'reconciliation', timeSource: 'observed' } },
       { type: 'RoomObserved' },
     ])
-    expect(found.map(([roomId]) => roomId).toSorted()).toEqual(['given', 'gone'])
+    expect(foundChanges.map(([roomId]) => roomId).toSorted()).toEqual(['given', 'gone'])
   })
 
   it('does not treat an empty field as a change if no callback has ever reported the field', async () => {
-    const { drift, vendor, checked, ledger } = await setUpDriftScan(['one'])
+    const { drift, vendor, checkedRoomIds, ledger } = await setUpDriftScan(['one'])
     vendor.respond = (roomId) => ({
       outcome: 'ok',
       vendor: {},
       room: { roomId, owner: 'anna', info: { notice: '', activityStatus: 0, category: [] } },
     })
     drift.start()
-    await eventually(() => checked.length >= 3)
+    await eventually(() => checkedRoomIds.length >= 3)
     expect((await ledger.load('one')).facts).toHaveLength(1)
     vendor.respond = (roomId) => ({
       outcome: 'ok',
@@ -121,7 +121,7 @@ describe('the drift scan', () => {
       drift.start()
     }
     await eventually(
-      () => countChecksPerRoom(firstInstance.checked).length === 6 && countChecksPerRoom(secondInstance.checked).length === 6,
+      () => countChecksPerRoom(firstInstance.checkedRoomIds).length === 6 && countChecksPerRoom(secondInstance.checkedRoomIds).length === 6,
     )
     await eventually(async () => (await firstInstance.ledger.load('room-003')).life?.status === 'destroyed')
     await Promise.all([firstInstance.drift.stop(), secondInstance.drift.stop()])
@@ -132,7 +132,7 @@ describe('the drift scan', () => {
   })
 
   it('skips rooms that have a pending operation or are already being reconciled', async () => {
-    const { drift, checked, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], {
+    const { drift, checkedRoomIds, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], {
       isBeingReconciled: (roomId) => roomId === 'taken',
     })
     const command = { operationId: 'op', requestId: 'id', kind: 'change-owner', roomId: 'busy', parameters: { newOwner: 'ben' } } as const
@@ -141,29 +141,29 @@ describe('the drift scan', () => {
       return decision.ok ? decision.events : []
     })
     drift.start()
-    await eventually(() => checked.length >= 5)
-    expect(new Set(checked)).toEqual(new Set(['free']))
+    await eventually(() => checkedRoomIds.length >= 5)
+    expect(new Set(checkedRoomIds)).toEqual(new Set(['free']))
   })
 
   it('skips rooms that have a recent event', async () => {
     let pages = 0
     const rooms = createRoomIds(2)
     const activeRooms = ({ after }: { readonly after?: string | undefined }) => ((pages += 1), after === undefined ? rooms : [])
-    const { drift, checked } = await setUpDriftScan(rooms, { quietMs: 60_000, activeRooms })
+    const { drift, checkedRoomIds } = await setUpDriftScan(rooms, { quietMs: 60_000, activeRooms })
     drift.start()
     await eventually(() => pages > 6)
-    expect(checked).toEqual([])
+    expect(checkedRoomIds).toEqual([])
   })
 
   it('backs off while the vendor is unreachable, and recovers when it returns', async () => {
-    const { drift, vendor, checked, ledger } = await setUpDriftScan(createRoomIds(4), {
+    const { drift, vendor, checkedRoomIds, ledger } = await setUpDriftScan(createRoomIds(4), {
       rate: 1000,
       pauses: { first: 50, max: 100, round: 0 },
     })
     vendor.respond = unreachable
     drift.start()
     const startedAt = performance.now()
-    await eventually(() => checked.length >= 5)
+    await eventually(() => checkedRoomIds.length >= 5)
     // Without backoff, the fifth check would come within a few milliseconds. The delays are 50 ms and then 100 ms each.
     expect(performance.now() - startedAt).toBeGreaterThan(300)
     vendor.respond = ownedBy('ben')
@@ -173,21 +173,21 @@ describe('the drift scan', () => {
   })
 
   it('does not slow down when the vendor rejects the request for one room', async () => {
-    const { drift, vendor, checked } = await setUpDriftScan(createRoomIds(3), { pauses: { first: 60_000, max: 60_000, round: 0 } })
+    const { drift, vendor, checkedRoomIds } = await setUpDriftScan(createRoomIds(3), { pauses: { first: 60_000, max: 60_000, round: 0 } })
     vendor.respond = (roomId) => (roomId === 'room-001' ? rejectedWith(100006)() : ownedBy('anna')(roomId))
     drift.start()
-    await eventually(() => checked.length >= 9)
-    expect(countChecksPerRoom(checked.slice(0, 9))).toEqual([3, 3, 3])
+    await eventually(() => checkedRoomIds.length >= 9)
+    expect(countChecksPerRoom(checkedRoomIds.slice(0, 9))).toEqual([3, 3, 3])
   })
 
   it('checks up to 16 rooms concurrently when the vendor is slow', async () => {
-    const { drift, vendor, checked } = await setUpDriftScan(createRoomIds(40), { rate: 2000 })
+    const { drift, vendor, checkedRoomIds } = await setUpDriftScan(createRoomIds(40), { rate: 2000 })
     const pendingResponses: (() => void)[] = []
     vendor.respond = (roomId) => new Promise((resolve) => void pendingResponses.push(() => resolve(ownedBy('anna')(roomId))))
     drift.start()
-    await eventually(() => checked.length >= 16)
+    await eventually(() => checkedRoomIds.length >= 16)
     await new Promise((resolve) => setTimeout(resolve, 50))
-    expect(checked).toHaveLength(16)
+    expect(checkedRoomIds).toHaveLength(16)
     vendor.respond = ownedBy('anna')
     for (const respond of pendingResponses) {
       respond()
@@ -196,7 +196,7 @@ describe('the drift scan', () => {
 
   it('reports an error from the room index and resumes once the index recovers', async () => {
     let isBroken = true
-    const { drift, checked, errors } = await setUpDriftScan(['one'], {
+    const { drift, checkedRoomIds, errors } = await setUpDriftScan(['one'], {
       activeRooms: () => {
         if (isBroken) {
           throw new Error('the index is damaged')
@@ -207,19 +207,19 @@ describe('the drift scan', () => {
     drift.start()
     await eventually(() => errors.length > 0)
     isBroken = false
-    await eventually(() => checked.length > 0)
+    await eventually(() => checkedRoomIds.length > 0)
   })
 
   it('does not call the vendor if the scan rate is 0 or the scan has been stopped', async () => {
     const disabledScan = await setUpDriftScan(createRoomIds(3), { rate: 0 })
     disabledScan.drift.start()
-    const { drift, checked } = await setUpDriftScan(createRoomIds(3))
+    const { drift, checkedRoomIds } = await setUpDriftScan(createRoomIds(3))
     drift.start()
-    await eventually(() => checked.length > 2)
+    await eventually(() => checkedRoomIds.length > 2)
     await drift.stop()
-    const before = checked.length
+    const before = checkedRoomIds.length
     await new Promise((resolve) => setTimeout(resolve, 50))
-    expect([checked.length, disabledScan.checked]).toEqual([before, []])
+    expect([checkedRoomIds.length, disabledScan.checkedRoomIds]).toEqual([before, []])
   })
 
   const countDestroyed = async (ledger: RoomLedger, roomIds: readonly string[]): Promise<number> => {
@@ -228,14 +228,14 @@ describe('the drift scan', () => {
   }
 
   it('pauses, raises a single alert, and marks no rooms as destroyed when all rooms are missing at the vendor', async () => {
-    const { drift, vendor, checked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
+    const { drift, vendor, checkedRoomIds, ledger, holdAlerts, hold } = await setUpDriftScan(createRoomIds(40))
     drift.start()
-    await eventually(() => checked.length >= 80)
+    await eventually(() => checkedRoomIds.length >= 80)
     vendor.respond = rejectedWith(100004)
-    await eventually(() => held.length > 0)
-    const before = checked.length
+    await eventually(() => holdAlerts.length > 0)
+    const before = checkedRoomIds.length
     await new Promise((resolve) => setTimeout(resolve, 100))
-    expect([checked.length, held, await countDestroyed(ledger, createRoomIds(40))]).toEqual([before, [40], 0])
+    expect([checkedRoomIds.length, holdAlerts, await countDestroyed(ledger, createRoomIds(40))]).toEqual([before, [40], 0])
     expect(await hold.read()).toMatchObject({ state: 'held', hold: { missing: 40, looked: 40 }, decision: null })
     expect((await hold.read()).hold!.roomIds.toSorted()).toEqual(createRoomIds(40))
   })
@@ -279,15 +279,15 @@ describe('the drift scan', () => {
   })
 
   it('completes an approved mass deletion and does not pause again, even if the vendor is briefly unreachable', async () => {
-    const { drift, vendor, ledger, hold, held } = await setUpDriftScan(createRoomIds(11))
+    const { drift, vendor, ledger, hold, holdAlerts } = await setUpDriftScan(createRoomIds(11))
     vendor.respond = rejectedWith(100004)
     drift.start()
     const first = await eventually(hold.read, ({ state }) => state === 'held')
     let checks = 0
     vendor.respond = () => ((checks += 1) <= 11 ? unreachable() : rejectedWith(100004)())
     await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)
-    await eventually(async () => held.length > 1 || (await countDestroyed(ledger, createRoomIds(11))) === 11)
-    expect(held).toEqual([11])
+    await eventually(async () => holdAlerts.length > 1 || (await countDestroyed(ledger, createRoomIds(11))) === 11)
+    expect(holdAlerts).toEqual([11])
   })
 
   it('rechecks the rooms after a mass deletion is approved, and marks a room as destroyed only if it is still missing', async () => {
@@ -295,7 +295,7 @@ describe('the drift scan', () => {
     const firstInstance = await setUpDriftScan(createRoomIds(40), {}, store)
     firstInstance.vendor.respond = rejectedWith(100004)
     firstInstance.drift.start()
-    await eventually(() => firstInstance.held.length > 0)
+    await eventually(() => firstInstance.holdAlerts.length > 0)
     await firstInstance.drift.stop()
     expect(await firstInstance.hold.decide('accept', { kind: 'apiKey', id: 'admin' })).toBe(true)
 
@@ -314,17 +314,17 @@ describe('the drift scan', () => {
   })
 
   it('pauses again after an administrator discards a mass deletion, unless the missing rooms have reappeared', async () => {
-    const { drift, vendor, ledger, held, hold } = await setUpDriftScan(createRoomIds(20))
+    const { drift, vendor, ledger, holdAlerts, hold } = await setUpDriftScan(createRoomIds(20))
     vendor.respond = rejectedWith(100004)
     drift.start()
-    await eventually(() => held.length === 1)
+    await eventually(() => holdAlerts.length === 1)
     await hold.decide('discard', { kind: 'apiKey', id: 'admin' })
-    await eventually(() => held.length === 2)
+    await eventually(() => holdAlerts.length === 2)
     vendor.respond = ownedBy('ben')
     await hold.decide('discard', { kind: 'apiKey', id: 'admin' })
     await eventually(async () =>
       (await Promise.all(createRoomIds(20).map((id) => ledger.load(id)))).every(({ life }) => life?.owner === 'ben'),
     )
-    expect([await countDestroyed(ledger, createRoomIds(20)), held.length]).toEqual([0, 2])
+    expect([await countDestroyed(ledger, createRoomIds(20)), holdAlerts.length]).toEqual([0, 2])
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createLiveEngine } from '#live-engine'
-import { freePort } from '../../../test/support/free-port.js'
+import { findFreePort } from '../../../test/support/free-port.js'
 import { startClient, clientSettings } from './support/client.js'
 import { fail, ok, type VendorBehavior } from './support/vendor-server.js'
 
@@ -100,7 +100,7 @@ describe('the client, when the outcome of a write is unknown', () => {
   })
 
   it('reports a connection failure if no server is listening', async () => {
-    const live = createLiveEngine({ baseUrl: `http://127.0.0.1:${await freePort()}`, timeoutMs: 2000, ...clientSettings })
+    const live = createLiveEngine({ baseUrl: `http://127.0.0.1:${await findFreePort()}`, timeoutMs: 2000, ...clientSettings })
     expect(await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })).toEqual({ outcome: 'unknown', cause: 'connection' })
     await live.close()
   })

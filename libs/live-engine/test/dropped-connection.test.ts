@@ -4,14 +4,14 @@ import type { AddressInfo } from 'node:net'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { createLiveEngine } from '#live-engine'
-import { makeCertificate } from '../../../test/double/certificate.js'
+import { createCertificate } from '../../../test/double/certificate.js'
 import { startTcpProxy } from '../../../test/support/tcp-proxy.js'
 import { clientSettings } from './support/client.js'
 import { ok } from './support/vendor-server.js'
 
 /** Starts a vendor that supports HTTP/2 and HTTP/1.1, behind a proxy that can silently drop connections. */
 const startGateway = async () => {
-  const certificate = await makeCertificate()
+  const certificate = await createCertificate()
   const defaultCertificates = getCACertificates()
   setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
   const server = createSecureServer({ cert: certificate.cert, key: certificate.key, allowHTTP1: true }, (request, response) => {
@@ -34,7 +34,7 @@ const startGateway = async () => {
 it('fails at most one call if a firewall silently drops a connection', async () => {
   const { live, line } = await startGateway()
   expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
-  line.drop()
+  line.discardTraffic()
   const outcomes: string[] = []
   for (let n = 0; n < 12; n += 1) {
     outcomes.push((await live.destroyRoom({ roomId: 'r' })).outcome)

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseVendorJson } from '#live-engine/wire'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const parseOrThrow = (text: string | Uint8Array) => {
   const parsed = parseVendorJson(text)
@@ -30,7 +30,7 @@ describe('parseVendorJson', () => {
         expect(JSON.stringify(parseOrThrow(text))).toBe(JSON.stringify(JSON.parse(text)))
         expect(parseOrThrow(Buffer.from(text.toWellFormed()))).toEqual(JSON.parse(text.toWellFormed()))
       }),
-      { numRuns: casesOf(1000) },
+      { numRuns: scaleCaseCount(1000) },
     )
   })
 
@@ -45,7 +45,7 @@ describe('parseVendorJson', () => {
           JSON.parse(template.replace('@', losesPrecision ? JSON.stringify(literal) : literal)),
         )
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
   })
 
@@ -54,7 +54,7 @@ describe('parseVendorJson', () => {
       fc.property(fc.bigInt(), (integer) => {
         expect(String(parseOrThrow(`{"id":${integer}}`)['id'])).toBe(String(integer))
       }),
-      { numRuns: casesOf(1000) },
+      { numRuns: scaleCaseCount(1000) },
     )
   })
 
@@ -119,7 +119,7 @@ describe('parseVendorJson', () => {
         const parsed = parseVendorJson(text)
         expect(parsed.ok || parsed.isJson).toBe(isJson(text))
       }),
-      { numRuns: casesOf(5000) },
+      { numRuns: scaleCaseCount(5000) },
     )
   })
 
@@ -128,7 +128,7 @@ describe('parseVendorJson', () => {
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(typeof parseVendorJson(bytes).ok).toBe('boolean')
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
   })
 })

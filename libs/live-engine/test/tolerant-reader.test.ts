@@ -270,9 +270,9 @@ describe('the callback parser, given required fields in other formats', () => {
   })
 
   it.each(['OriginalOwner_Account', 'Operator_Account'])('accepts an owner change whose %s has the wrong type', (field) => {
-    const { fact, ignored } = translateToFact(withFields(samples.ownerChanged, { [field]: { id: 'x' } }))
+    const { fact, ignored, actor } = translateToFact(withFields(samples.ownerChanged, { [field]: { id: 'x' } }))
     expect(fact.data).toHaveProperty('to', 'user2')
-    expect(JSON.stringify([fact.data, fact.metadata.actor])).not.toMatch(/"x"|\[object/)
+    expect(JSON.stringify([fact.data, actor])).not.toMatch(/"x"|\[object/)
     expect(ignored).toEqual([field])
   })
 

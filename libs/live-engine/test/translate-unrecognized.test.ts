@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { otherCallbackCommands, parseVendorJson } from '#live-engine'
 import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const { withFields, withInfoFields } = samples
 
@@ -128,7 +128,7 @@ describe('the callback parser, given arbitrary input', () => {
         const body = withFields(samples.metadataSet, { Metadata: pairs.map(([Key, Value]) => ({ Key, Value })) })
         expect((translateToFact(body).fact.data as { entries: object }).entries).toEqual(Object.fromEntries(pairs))
       }),
-      { numRuns: casesOf(1000) },
+      { numRuns: scaleCaseCount(1000) },
     )
   })
 
@@ -140,7 +140,7 @@ describe('the callback parser, given arbitrary input', () => {
         expect(parseVendorJson(JSON.stringify(fields)).ok).toBe(true)
         expect(['fact', 'ignored', 'unrecognised']).toContain(translate({ CallbackCommand, ...fields }).kind)
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
   })
 })

@@ -151,7 +151,7 @@ describe('access control', () => {
       controllers: [GuardedController],
       authenticator: createAuthenticator(createCredentialResolver(undefined, createOidcVerifier(unavailableIssuer.url, 'room-ledger'))),
     })
-    unavailableIssuer.state.away = true
+    unavailableIssuer.state.isUnavailable = true
     const response = await otherApp.http.get('/guarded').set('Authorization', `Bearer ${await unavailableIssuer.token()}`)
     expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/issuer-unavailable', '1'])
     await otherApp.app.close()

@@ -4,7 +4,7 @@ import { maxBodyBytes } from '../src/index.js'
 import { findJsonViolation } from '../src/http/json-violations.js'
 import { isPrototypeKey } from '../src/http/prototype-keys.js'
 import { startApp, type RunningApp } from './support/app.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 describe('request body parsing', () => {
   let testApp: RunningApp
@@ -172,7 +172,7 @@ describe('request body parsing', () => {
           'appears more than once',
         )
       }),
-      { numRuns: casesOf(1000) },
+      { numRuns: scaleCaseCount(1000) },
     )
   })
 })

@@ -103,8 +103,8 @@ describe('an API key in the query string, with EVENTS_KEY_IN_QUERY=allow', () =>
     await getApp().http.get(`/feed/live?access_token=${secret}`)
     const metrics = await getApp().http.get('/metrics')
     expect(metrics.text).toContain('/feed/live')
-    expect(getApp().log()).toContain('/feed/live')
-    for (const text of [metrics.text, getApp().log(), (await getApp().http.get('/openapi.json')).text]) {
+    expect(getApp().logText()).toContain('/feed/live')
+    for (const text of [metrics.text, getApp().logText(), (await getApp().http.get('/openapi.json')).text]) {
       expect(text).not.toMatch(/hidden|access_token=/)
     }
   })
@@ -124,7 +124,7 @@ describe('an API key in the query string, with default settings', () => {
       ])
       expect(response.body.detail).toContain('EVENTS_KEY_IN_QUERY')
       expect(JSON.stringify(response.body)).not.toContain('hidden')
-      expect(getApp().log()).not.toContain('hidden')
+      expect(getApp().logText()).not.toContain('hidden')
     },
   )
 

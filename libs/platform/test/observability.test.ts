@@ -54,16 +54,16 @@ describe('the log', () => {
       .set('Authorization', `Bearer ${secret}`)
       .set('Cookie', secret)
     expect(response.status).toBe(200)
-    expect(testApp.log()).toContain('plain words')
-    expect(testApp.log()).toContain('"path":"/callbacks/live/…"')
-    expect(testApp.log()).toContain('sdkappid=1 failed')
-    expect(testApp.log()).not.toContain(secret)
+    expect(testApp.logText()).toContain('plain words')
+    expect(testApp.logText()).toContain('"path":"/callbacks/live/…"')
+    expect(testApp.logText()).toContain('sdkappid=1 failed')
+    expect(testApp.logText()).not.toContain(secret)
   })
 
   it("uses the client's request ID if it is valid, and generates one otherwise", async () => {
     const response = await testApp.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
     expect(response.headers['x-request-id']).toBe('trace-1:a.b_c')
-    expect(testApp.log()).toContain('trace-1:a.b_c')
+    expect(testApp.logText()).toContain('trace-1:a.b_c')
     for (const invalidId of ['a b', 'x'.repeat(65), '"quoted"', 'a/b']) {
       const id = (await testApp.http.get('/v1/things').set('X-Request-Id', invalidId)).headers['x-request-id']
       expect(id).toMatch(/^[0-9a-f-]{36}$/)
@@ -74,7 +74,7 @@ describe('the log', () => {
   it('logs a 500 response at error level and a successful response at debug level', async () => {
     await testApp.http.get('/v1/things').expect(200)
     await testApp.http.get('/v1/broken').expect(500)
-    const requests = testApp.logged().filter(({ msg }) => /^request (completed|errored)$/.test(String(msg)))
+    const requests = testApp.logEntries().filter(({ msg }) => /^request (completed|errored)$/.test(String(msg)))
     expect(requests.slice(-2)).toMatchObject([
       { level: 20, msg: 'request completed', res: { statusCode: 200 } },
       { level: 50, msg: 'request errored', res: { statusCode: 500 } },
@@ -84,7 +84,7 @@ describe('the log', () => {
   it('never contains request bodies', async () => {
     await testApp.http.post('/v1/things').send({ name: 'Wilma' })
     await testApp.http.post('/v1/things').send({ name: 'Wilma', nonsense: 'Wilma' })
-    expect(testApp.log()).not.toContain('Wilma')
+    expect(testApp.logText()).not.toContain('Wilma')
   })
 })
 
@@ -107,7 +107,7 @@ describe('a log line', () => {
     ['NUL', '\0'],
   ])('escapes %s in every field without losing data or breaking the line', (_, char) => {
     const injectedText = `a${char}{"level":60,"msg":"evil"}`
-    const before = testApp.logged().length
+    const before = testApp.logEntries().length
     const logger = testApp.app.get<Logger>(LOGGER)
     logger.info(injectedText)
     logger.warn({ [injectedText]: injectedText, list: [injectedText], deep: { [injectedText]: { evil: injectedText } } }, injectedText)
@@ -115,7 +115,7 @@ describe('a log line', () => {
       { err: Object.assign(new Error(injectedText), { name: injectedText, code: injectedText, stack: injectedText }) },
       injectedText,
     )
-    const newEntries = testApp.logged().slice(before)
+    const newEntries = testApp.logEntries().slice(before)
     expect(newEntries).toHaveLength(3)
     expect(newEntries.map(({ level }) => level)).toEqual([30, 40, 50])
     expect(newEntries[0]).toMatchObject({ msg: injectedText })
@@ -125,8 +125,8 @@ describe('a log line', () => {
       deep: { [injectedText]: { evil: injectedText } },
     })
     expect(newEntries[2]).toMatchObject({ err: { message: injectedText, code: injectedText } })
-    expect(testApp.log().replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u)
-    expect(testApp.log().split('\n')).toHaveLength(testApp.logged().length + 1)
+    expect(testApp.logText().replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u)
+    expect(testApp.logText().split('\n')).toHaveLength(testApp.logEntries().length + 1)
   })
 })
 
@@ -203,11 +203,11 @@ describe('the metrics endpoint', () => {
 describe('the readiness endpoint', () => {
   const healthyCheck: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
   const checkReadiness = async (...checks: HealthCheck[]) => {
-    const { app, http, log } = await startApp({ checks })
+    const { app, http, logText } = await startApp({ checks })
     const [response, livenessResponse] = [await http.get('/health/ready'), await http.get('/health/live')]
     await app.close()
     expect(livenessResponse.status).toBe(200)
-    return { response, log: log() }
+    return { response, log: logText() }
   }
 
   it('reports ready, with details, if all checks pass', async () => {
@@ -225,11 +225,11 @@ describe('the readiness endpoint', () => {
   })
 
   it('responds with 503 if a check throws, and reveals the error only in the log', async () => {
-    const { response, log } = await checkReadiness({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
+    const { response, log: logText } = await checkReadiness({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
     expect([response.status, Object.keys(response.body.errors)]).toEqual([503, ['store']])
     expect(response.text).not.toContain('esdb')
-    expect(log).toContain('"message":"esdb://[redacted]"')
-    expect(log).not.toContain('admin@host')
+    expect(logText).toContain('"message":"esdb://[redacted]"')
+    expect(logText).not.toContain('admin@host')
   })
 
   it('stays ready if an informational check fails, and reports the failure', async () => {

@@ -73,7 +73,7 @@ describe('OIDC token verification', () => {
     ['that is an ID token', 'at_hash', () => issuer.token({ at_hash: 'x' })],
     ['with a non-numeric expiry', 'exp', () => issuer.token({ exp: 'tomorrow' as unknown as number })],
     ['with a 256-byte subject', 'sub', () => issuer.token({ sub: 'x'.repeat(256) })],
-    ['signed with an unsupported algorithm', 'alg', () => issuer.tokenOfOtherAlgorithm()],
+    ['signed with an unsupported algorithm', 'alg', () => issuer.issueTokenWithUnsupportedAlgorithm()],
     ['signed with an unknown key', 'kid', () => issuer.token({}, 'ES256', 'other')],
     ['with three invalid segments', 'token', () => 'a.b.c'],
     ['that is an arbitrary string', 'token', () => 'secret'],
@@ -127,34 +127,34 @@ describe('OIDC token verification', () => {
   it('does not contact the issuer for a token from a different issuer', async () => {
     await createVerifier().verify(await issuer.token({ iss: 'https://id.example.org' }))
     await createVerifier().verify('a.b.c')
-    expect(issuer.state.asked).toBe(0)
+    expect(issuer.state.requestCount).toBe(0)
   })
 
   it('throws 503 while the issuer is unavailable, and accepts the token once it recovers', async () => {
     const verifier = createVerifier()
-    issuer.state.away = true
+    issuer.state.isUnavailable = true
     await expect(verifier.verify(await issuer.token())).rejects.toMatchObject({
       name: 'Problem',
       status: 503,
       options: { type: 'issuer-unavailable' },
     })
-    issuer.state.away = false
+    issuer.state.isUnavailable = false
     const tryVerify = () => issuer.token().then((token) => verifier.verify(token).catch(() => undefined))
     expect(await eventually(tryVerify)).toMatchObject({ id: 'ann' })
   })
 
   it('contacts an unavailable issuer only once for a burst of tokens', async () => {
     const verifier = createVerifier()
-    issuer.state.away = true
+    issuer.state.isUnavailable = true
     const token = await issuer.token()
     for (let i = 0; i < 50; i += 1) {
       await verifier.verify(token).catch(() => undefined)
     }
-    expect(issuer.state.asked).toBe(1)
+    expect(issuer.state.requestCount).toBe(1)
   })
 
   it('rejects the signing keys if the discovery document specifies a different issuer', async () => {
-    issuer.state.speaksFor = 'https://id.example.org'
+    issuer.state.claimedIssuer = 'https://id.example.org'
     await expect(createVerifier().verify(await issuer.token())).rejects.toMatchObject({ status: 503 })
   })
 
@@ -162,7 +162,7 @@ describe('OIDC token verification', () => {
     const verifier = createVerifier()
     const tokens = await Promise.all([1, 2, 3, 4, 5].map(() => issuer.token()))
     await Promise.all(tokens.map((token) => verifier.verify(token)))
-    expect(issuer.state.asked).toBe(2)
+    expect(issuer.state.requestCount).toBe(2)
   })
 
   describe('key caching and rotation', () => {
@@ -190,11 +190,11 @@ describe('OIDC token verification', () => {
       expect(await verifier.verify(await issuer.token())).toEqual({ refused: expect.stringContaining('signature') })
       advance(31_000)
       expect(await verifier.verify(await issuer.token())).toMatchObject({ id: 'ann' })
-      const requestCount = issuer.state.asked
+      const requestCount = issuer.state.requestCount
       for (let i = 0; i < 50; i += 1) {
         expect(await verifier.verify(oldToken)).toHaveProperty('refused')
       }
-      expect(issuer.state.asked).toBe(requestCount)
+      expect(issuer.state.requestCount).toBe(requestCount)
     })
 
     it('fetches the keys at most once every 30 seconds, even if many tokens have unknown key IDs', async () => {
@@ -205,20 +205,20 @@ describe('OIDC token verification', () => {
         }
       }
       await verifyUnknownKeyIds()
-      expect(issuer.state.asked).toBe(2)
+      expect(issuer.state.requestCount).toBe(2)
       advance(31_000)
       await verifyUnknownKeyIds()
-      expect(issuer.state.asked).toBe(3)
+      expect(issuer.state.requestCount).toBe(3)
     })
 
     it('accepts tokens signed with cached keys while the issuer is unavailable, even after a failed refetch', async () => {
       const verifier = createVerifier()
       await verifier.verify(await issuer.token())
       advance(31_000)
-      issuer.state.away = true
+      issuer.state.isUnavailable = true
       await expect(verifier.verify(await issuer.token({}, 'ES256', 'unknown'))).rejects.toMatchObject({ status: 503 })
       await expect(verifier.verify(await issuer.token({}, 'ES256', 'unknown'))).rejects.toMatchObject({ status: 503 })
-      expect(issuer.state.asked).toBe(3)
+      expect(issuer.state.requestCount).toBe(3)
       expect(await verifier.verify(await issuer.token())).toMatchObject({ id: 'ann' })
     })
   })

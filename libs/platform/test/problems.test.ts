@@ -115,18 +115,18 @@ describe('error handling with problem details', () => {
   it('logs an unexpected error with the request ID and without secrets', async () => {
     const response = await testApp.http.get('/fail/words')
     const id = response.headers['x-request-id']
-    const line = testApp.logged().find((entry) => entry['requestId'] === id)
+    const line = testApp.logEntries().find((entry) => entry['requestId'] === id)
     expect(line).toMatchObject({ level: 50, msg: 'Unexpected error', req: { id, path: '/fail/words' } })
     expect(JSON.stringify(line)).toContain('the words of a defect, usersig=[redacted]')
-    expect(testApp.log()).not.toContain('eJwtzEEL')
+    expect(testApp.logText()).not.toContain('eJwtzEEL')
   })
 
   it('destroys the connection if an error occurs after the response has begun', async () => {
-    const earlierLogLength = testApp.log().length
+    const earlierLogLength = testApp.logText().length
     await expect(testApp.http.get('/fail/late')).rejects.toThrow(/aborted|hang up|reset/i)
     // The error is logged, and no second error follows from an attempt to respond.
-    await expect.poll(() => testApp.log().slice(earlierLogLength)).toContain('"msg":"Unexpected error"')
-    expect(testApp.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
+    await expect.poll(() => testApp.logText().slice(earlierLogLength)).toContain('"msg":"Unexpected error"')
+    expect(testApp.logText()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
   })
 
   it('returns problem details for a malformed HTTP request', async () => {

@@ -2,22 +2,22 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom } from '../src/index.js'
 import { at, created } from './fixtures.js'
-import { arbitraryLedgers, withTotals } from './ledgers.js'
+import { arbitraryLedgers, withStatistics } from './ledgers.js'
 import { referenceBroadcasts } from './reference/broadcasts.js'
-import { vendorHistories } from './vendor-history.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { arbitraryVendorHistories } from './vendor-history.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 describe('buildBroadcasts', () => {
   it('matches the reference implementation for lost, late, simultaneous, and duplicate events', () => {
     fc.assert(
       fc.property(arbitraryLedgers, (ledgerFacts) => {
-        const facts = ledgerFacts.map(withTotals)
+        const facts = ledgerFacts.map(withStatistics)
         const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
           ({ roomId: _id, statisticsSource: _source, recordedAt: _at, ...row }) => row,
         )
         expect(rows).toEqual(referenceBroadcasts(facts))
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
   })
 
@@ -28,13 +28,13 @@ describe('buildBroadcasts', () => {
 
   it('returns owner periods that add up to the duration whenever the duration is known', () => {
     fc.assert(
-      fc.property(vendorHistories, ({ ledger }) => {
+      fc.property(arbitraryVendorHistories, ({ ledger }) => {
         for (const { seconds, owners } of buildBroadcasts('r', ledger).filter((broadcast) => broadcast.seconds !== null)) {
           const sum = owners.reduce((ms, owner) => ms + Math.round(owner.seconds! * 1000), 0)
           expect(sum).toBe(Math.round(seconds! * 1000))
         }
       }),
-      { numRuns: casesOf(500) },
+      { numRuns: scaleCaseCount(500) },
     )
   })
 })

@@ -17,8 +17,8 @@ import {
   type RoomState,
 } from '../src/index.js'
 import { created, fact, ownerChanged, updated } from './fixtures.js'
-import { longRooms } from './recorded-rooms.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { arbitraryLongRooms } from './recorded-rooms.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const limits = { min: 1, max: 2 }
 
@@ -49,7 +49,7 @@ describe('compactRoom', () => {
   it('produces the same state and index rows as the full history, even when applied repeatedly', () => {
     let compactions = 0
     fc.assert(
-      fc.property(longRooms, fc.integer({ min: 1, max: 9 }), (events, batchSize) => {
+      fc.property(arbitraryLongRooms, fc.integer({ min: 1, max: 9 }), (events, batchSize) => {
         let room = initialRoomState
         const rows = new Map<string, string>()
         for (let from = 0; from < events.length; from += batchSize) {
@@ -81,9 +81,9 @@ describe('compactRoom', () => {
           expect([...rows].toSorted()).toEqual([...getIndexRows(fullState)].toSorted())
         }
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
-    expect(compactions).toBeGreaterThan(casesOf(300))
+    expect(compactions).toBeGreaterThan(scaleCaseCount(300))
   })
 
   it('preserves the state of a room with 200,000 events', () => {

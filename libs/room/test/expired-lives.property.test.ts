@@ -16,8 +16,8 @@ import {
   type RoomState,
 } from '../src/index.js'
 import { at, created, destroyed, summarizeFact, updated } from './fixtures.js'
-import { longRooms } from './recorded-rooms.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { arbitraryLongRooms } from './recorded-rooms.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Empties the events of the broadcasts that ended before `cutoff`, as retention does. */
 const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {
@@ -32,7 +32,7 @@ const getLifeNumbers = (room: RoomState): ReadonlyMap<string, number> =>
 describe('removing the expired broadcasts of a room', () => {
   it('removes only broadcasts that ended before the cutoff, and does not renumber the remaining broadcasts', () => {
     fc.assert(
-      fc.property(longRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
+      fc.property(arbitraryLongRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
         const cutoffs = picks.map((pick) => events[pick % events.length]?.metadata.occurredAt ?? at(0)).toSorted()
         const emptiedEvents = cutoffs.reduce(emptyLives, events)
         const [before, after] = [foldRoom(events), foldRoom(emptiedEvents)]
@@ -50,7 +50,7 @@ describe('removing the expired broadcasts of a room', () => {
         )
         expect(emptiedEvents.reduce((state, event) => evolveRoom(state, [event]), initialRoomState).life).toEqual(after.life)
       }),
-      { numRuns: casesOf(1_000) },
+      { numRuns: scaleCaseCount(1_000) },
     )
   })
 

@@ -115,7 +115,7 @@ export const trailEntry = toOwnerTrailEntry
 export { summarizeFact } from '../src/index.js'
 
 /** Converts a fact to an entry of the `room-history` projection. */
-export const historyFact = (recordedFact: RecordedFact): HistoryProjectionEntry => {
+export const toHistoryEntry = (recordedFact: RecordedFact): HistoryProjectionEntry => {
   const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = recordedFact.metadata
   return {
     revision: recordedFact.revision,

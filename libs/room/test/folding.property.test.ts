@@ -15,10 +15,10 @@ import {
 import { arbitraryFacts, arbitraryShuffledFacts } from './arbitraries.js'
 import { at, created, destroyed, metadataSet } from './fixtures.js'
 import { referenceRoom } from './reference/room.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Deliberately injected bugs took up to 220 runs to find, or up to 2,650 if only the reference comparison could detect them. */
-const runs = { numRuns: casesOf(1000) }
+const runs = { numRuns: scaleCaseCount(1000) }
 
 const summarizeRoom = ({ life }: RoomState) =>
   life && {
@@ -86,7 +86,7 @@ describe('folding events into room state', () => {
       fc.property(arbitraryFacts(), (facts) => {
         expect(summarizeRoom(foldRoom(facts))).toEqual(referenceRoom(facts)?.room)
       }),
-      { numRuns: casesOf(4000) },
+      { numRuns: scaleCaseCount(4000) },
     )
   })
 

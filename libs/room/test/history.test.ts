@@ -6,7 +6,7 @@ import {
   created,
   destroyed,
   fact,
-  historyFact,
+  toHistoryEntry,
   metadataDeleted,
   metadataSet,
   observed,
@@ -16,7 +16,7 @@ import {
 
 /** Builds the history of facts that were recorded in the given order. */
 const buildHistory = (...facts: RecordedFact[]) =>
-  readHistory(facts.map((recordedFact, revision) => historyFact({ ...recordedFact, revision, id: `e${revision}` })))
+  readHistory(facts.map((recordedFact, revision) => toHistoryEntry({ ...recordedFact, revision, id: `e${revision}` })))
 const change = (field: string, before: unknown, after: unknown, applied = true) => ({ field, before, after, applied })
 const listChanges = (facts: readonly RecordedFact[]) => buildHistory(...facts).map(({ changes }) => changes)
 const renamed = (roomName: string, ms: number) => updated({ roomName }).at(ms)
@@ -88,7 +88,7 @@ describe('the room history, given late events', () => {
   it('updates the `before` value of the next change when a late event is inserted', () => {
     const facts = [created('ann').at(1), ownerChange('bob', 'cid', 9), ownerChange('ann', 'bob', 5)]
     expect(listChanges(facts).slice(1)).toEqual([[change('owner', 'bob', 'cid')], [change('owner', null, 'bob', false)]])
-    expect(readHistory(facts.slice(0, 2).map(historyFact))[1]!.changes).toEqual([change('owner', 'ann', 'cid')])
+    expect(readHistory(facts.slice(0, 2).map(toHistoryEntry))[1]!.changes).toEqual([change('owner', 'ann', 'cid')])
   })
 
   it.each([

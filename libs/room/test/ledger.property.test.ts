@@ -9,15 +9,15 @@ import {
   type RecordedFact,
   type PointInTimeFilter,
 } from '../src/index.js'
-import { historyFact, trailEntry } from './fixtures.js'
+import { toHistoryEntry, trailEntry } from './fixtures.js'
 import { arbitraryLedgers, getQueryTimes } from './ledgers.js'
 import { referenceHistory } from './reference/history.js'
-import { referenceOwned, referenceTrail } from './reference/owners.js'
+import { referenceOwnerships, referenceTrail } from './reference/owners.js'
 import { referenceRoom } from './reference/room.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Some deliberately injected bugs appear only with many events, such as bugs in tie-breaking. They took up to 1,900 runs to find. */
-const runs = { numRuns: casesOf(2500) }
+const runs = { numRuns: scaleCaseCount(2500) }
 
 /** Generates a ledger, a shuffled copy of its facts with duplicates, and the `at` and `knownAt` of a query. */
 const cases = arbitraryLedgers.chain((facts) =>
@@ -49,8 +49,8 @@ describe('a historical query on randomly generated events', () => {
         if (!expected) {
           return
         }
-        const { room, lacks } = expected
-        const uncertainFields = new Set(lacks.map(({ field }) => field))
+        const { room, uncertainties } = expected
+        const uncertainFields = new Set(uncertainties.map(({ field }) => field))
         const { life, owner, admins, metadata, createdAt, updatedAt, destroyedAt, destroyCause, status, info } = state.life!
         expect({ life, owner, admins, metadata, createdAt, updatedAt, destroyedAt, cause: destroyCause }).toEqual({
           life: room.life,
@@ -67,7 +67,7 @@ describe('a historical query on randomly generated events', () => {
           Object.fromEntries(Object.entries(view).filter(([field]) => !uncertainFields.has(field)))
         expect(omitUncertain({ status, ...info })).toEqual(omitUncertain({ status: room.status, ...room.info }))
         expect(Object.keys(info).toSorted()).toEqual(Object.keys(room.info).toSorted())
-        expect(toSortedJson(uncertain)).toEqual(toSortedJson(lacks))
+        expect(toSortedJson(uncertain)).toEqual(toSortedJson(uncertainties))
       }),
       runs,
     )
@@ -106,7 +106,7 @@ describe('a historical query on randomly generated events', () => {
           const ownership = wasOwnerAt(item, at)
           return item.to === account && ownership !== 'no' ? [{ life: item.life, eventId: item.eventId, certain: ownership === 'yes' }] : []
         })
-        expect(ownedPeriods).toEqual(referenceOwned(filterKnownFacts(all, { knownAt }), account, at))
+        expect(ownedPeriods).toEqual(referenceOwnerships(filterKnownFacts(all, { knownAt }), account, at))
       }),
       runs,
     )
@@ -115,7 +115,7 @@ describe('a historical query on randomly generated events', () => {
   it('returns the same history as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
-        const entries = readHistory(all.map(historyFact), { at, knownAt })
+        const entries = readHistory(all.map(toHistoryEntry), { at, knownAt })
         const actual = entries.map(({ revision, eventId, life, occurredAt, late, afterDestroy, changes }) => ({
           revision,
           eventId,
@@ -138,7 +138,7 @@ describe('a historical query on randomly generated events', () => {
   it('shows the same owner changes in the room history and the owner trail', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
-        const entries = new Map(readHistory(all.map(historyFact), { at, knownAt }).map((entry) => [entry.eventId, entry]))
+        const entries = new Map(readHistory(all.map(toHistoryEntry), { at, knownAt }).map((entry) => [entry.eventId, entry]))
         for (const item of readOwnerTrail(all.map(trailEntry), { at, knownAt }).items.filter(({ link }) => link !== 'inferred')) {
           const entry = entries.get(item.eventId)
           // With `at`, the trail also includes possible owners that only a later check reveals.

@@ -124,7 +124,7 @@ export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
   )
 
 /** Adds unique statistics to most destroy callbacks. */
-export const withTotals = (original: RecordedFact): RecordedFact => {
+export const withStatistics = (original: RecordedFact): RecordedFact => {
   if (original.type !== 'RoomDestroyed' || original.data.cause === null || original.revision % 4 === 0) {
     return original
   }

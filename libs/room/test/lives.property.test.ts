@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { foldRoom, getReportedOwners, buildRoomTimeline, readOwnerTrail, type RecordedFact } from '../src/index.js'
 import { arbitraryFacts } from './arbitraries.js'
 import { at, created, destroyed, fact, metadataSet, summarizeFact, observed, ownerChanged, trailEntry, updated } from './fixtures.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Deliberately injected bugs took up to 25 runs to find, or were caught by the reference comparison. */
-const runs = { numRuns: casesOf(300) }
+const runs = { numRuns: scaleCaseCount(300) }
 /** A time later than every fact that `arbitraryFacts` generates. */
 const laterMs = 10_000
 const withRevision = (revision: number) => ({ revision, id: `~${revision}` })

@@ -11,7 +11,7 @@ import {
   findOwnerAt,
   type RecordedFact,
 } from '../src/index.js'
-import { at, created, destroyed, fact, historyFact, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
+import { at, created, destroyed, fact, toHistoryEntry, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 
 const minute = 60_000
 const hour = 60 * minute
@@ -20,7 +20,7 @@ const checkMetadata = { source: 'reconciliation', timeSource: 'observed' } as co
 const destroyedWithCoins = (ms: number, totalGiftCoins: number): RecordedFact =>
   fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', statistics: { totalGiftCoins } } }, ms)
 const firstLife = (): RecordedFact[] => [created('ann').at(0), destroyedWithCoins(hour, 100)]
-const listLives = (facts: readonly RecordedFact[]): number[] => readHistory(facts.map(historyFact)).map(({ life }) => life)
+const listLives = (facts: readonly RecordedFact[]): number[] => readHistory(facts.map(toHistoryEntry)).map(({ life }) => life)
 const permute = <T>(items: readonly T[]): T[][] =>
   items.length < 2 ? [[...items]] : items.flatMap((item, index) => permute(items.toSpliced(index, 1)).map((rest) => [item, ...rest]))
 

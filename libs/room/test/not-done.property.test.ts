@@ -8,12 +8,12 @@ import {
   acceptedOperationEvents,
   foldOperation,
   defaultParameters,
-  rejectedBy,
+  rejectedAsNotDone,
   toObservation,
   type RequestType,
 } from './operation-fixtures.js'
 import { append, at, created, fact, observed, getOperation, ownerChanged, updated } from './fixtures.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 describe('confirming or rejecting randomly generated operations', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })
@@ -45,12 +45,12 @@ describe('confirming or rejecting randomly generated operations', () => {
         const hasUnverifiedFields = (operation.confirmation?.unverified ?? []).length > 0
         expect(operation.status === baseline.status || (mayBeProven && hasUnverifiedFields)).toBe(true)
         expect(operation.status === 'rejected').toBe(operation.confirmation === null)
-        for (const knownEvents of [events, events.slice(0, -1), [...events.slice(0, -1), rejectedBy()]]) {
+        for (const knownEvents of [events, events.slice(0, -1), [...events.slice(0, -1), rejectedAsNotDone()]]) {
           const state = foldRoom(knownEvents)
           expect(getRoomStateAsOf(state, { knownAt: at(10_000_000) }).state.operations).toEqual(state.operations)
         }
       }),
-      { numRuns: casesOf(1000) },
+      { numRuns: scaleCaseCount(1000) },
     )
   })
 
@@ -74,7 +74,7 @@ describe('confirming or rejecting randomly generated operations', () => {
           expect(getOutcome(shuffledFacts)).toEqual(getOutcome(otherFacts))
         },
       ),
-      { numRuns: casesOf(500) },
+      { numRuns: scaleCaseCount(500) },
     )
   })
 

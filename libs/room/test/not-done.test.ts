@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { Fact } from '../src/index.js'
 import {
-  contradicts,
+  isContradictedBy,
   recordedCheck,
   acceptedOperationEvents,
   foldOperation,
   defaultParameters,
-  rejectedBy,
+  rejectedAsNotDone,
   statistics,
   type RequestType,
 } from './operation-fixtures.js'
@@ -39,7 +39,7 @@ describe('verifying that the vendor carried out an operation', () => {
   it.each(Object.keys(defaultParameters) as RequestType[])(
     "retains the vendor's response and statistics when an accepted operation is later rejected (%s)",
     (kind) => {
-      expect(foldOperation([...acceptedOperationEvents(kind), rejectedBy()])).toMatchObject({
+      expect(foldOperation([...acceptedOperationEvents(kind), rejectedAsNotDone()])).toMatchObject({
         status: 'rejected',
         cause: 'accepted-but-not-done',
         confirmation: null,
@@ -51,7 +51,7 @@ describe('verifying that the vendor carried out an operation', () => {
   it.each(contradictions)(
     'rejects an accepted operation if reconciliation contradicts it (%s, request: %s, observed: %j)',
     (_, kind, observation) => {
-      expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
+      expect(isContradictedBy(acceptedOperationEvents(kind), observation)).toBe(true)
       const check = recordedCheck(observation)
       expect(foldOperation([...acceptedOperationEvents(kind), check])).toMatchObject({
         status: 'rejected',
@@ -67,7 +67,7 @@ describe('verifying that the vendor carried out an operation', () => {
   it.each(agreements)(
     'confirms an accepted operation if reconciliation does not contradict it (%s, request: %s, observed: %j, unverified: %j)',
     (_, kind, observation, unverified) => {
-      expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(false)
+      expect(isContradictedBy(acceptedOperationEvents(kind), observation)).toBe(false)
       const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
       expect([status, confirmation?.unverified]).toEqual(['confirmed', unverified])
     },
@@ -85,12 +85,12 @@ describe('verifying that the vendor carried out an operation', () => {
   it('does not reject an operation if a field changes again after a callback has confirmed it', () => {
     const callback = updated({ roomName: 'a' }).at(12_000, { operationId: 'op' })
     const events = [...acceptedOperationEvents('RoomUpdateRequested'), callback]
-    expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [1] }))).toBe(false)
-    expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
+    expect(isContradictedBy(events, observed(true, 'anna', { roomName: 'c', category: [1] }))).toBe(false)
+    expect(isContradictedBy(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
   })
 
   it('leaves an operation rejected even if a later callback or reconciliation check matches the request', () => {
-    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
+    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedAsNotDone()]
     for (const lateEvent of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
       expect(foldOperation([...events, lateEvent])).toMatchObject({
         status: 'rejected',

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 import { buildOnAirPeriods, getOccupiedSeats, sumOnAirTime, type RoomLifeBounds, type OnAirEvent } from '../src/index.js'
 import { arbitraryOnAirEvents } from './on-air-events.js'
 
@@ -98,7 +98,7 @@ describe('the calculation of on-air periods', () => {
       fc.property(withShuffled, ([events, shuffled]) => {
         expect(buildOnAirPeriods(life, shuffled)).toEqual(buildOnAirPeriods(life, events))
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
   })
 })

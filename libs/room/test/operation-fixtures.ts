@@ -24,14 +24,14 @@ export const acceptedOperationEvents = (kind: RequestType, parameters = defaultP
   requested(kind, 'op', parameters, 10_000),
   accepted('op', 11_000, statistics),
 ]
-export const rejectedBy = (vendor: object = { errorCode: 0 }): RoomEvent =>
+export const rejectedAsNotDone = (vendor: object = { errorCode: 0 }): RoomEvent =>
   recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor, cause: 'accepted-but-not-done' } }, { source: 'command' })
 
 /** Builds a reconciliation event that is attributed to the operation regardless of its result, as earlier releases did. */
 export const recordedCheck = (observation: Fact): RoomEvent =>
   fact(observation, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
 export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')
-export const contradicts = (events: readonly RoomEvent[], observation: Fact): boolean => {
+export const isContradictedBy = (events: readonly RoomEvent[], observation: Fact): boolean => {
   const { operations } = foldRoom(events)
   return isOperationContradicted(foldOperation(events), toObservation(observation), operations)
 }

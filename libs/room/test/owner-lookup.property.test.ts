@@ -2,13 +2,13 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { findOwnerAt } from '../src/index.js'
 import { at } from './fixtures.js'
-import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, vendorHistories } from './vendor-history.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, arbitraryVendorHistories } from './vendor-history.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 it('returns an owner that matches the evidence, even if up to three owner-change callbacks in a row are lost', () => {
   const resultKinds = new Set<string>()
   fc.assert(
-    fc.property(vendorHistories, fc.array(fc.nat(7000), { minLength: 20, maxLength: 20 }), (history, randomTimes) => {
+    fc.property(arbitraryVendorHistories, fc.array(fc.nat(7000), { minLength: 20, maxLength: 20 }), (history, randomTimes) => {
       const queryTimes = [...randomTimes.filter((ms) => ms < history.end), ...getTimesAroundOwnerChanges(history)]
       for (const ms of queryTimes) {
         const result = findOwnerAt(history.ledger.facts, { at: at(ms) })
@@ -21,7 +21,7 @@ it('returns an owner that matches the evidence, even if up to three owner-change
         expect([ms, mustMatchTruth ? ('owner' in result ? result.owner : null) : owner]).toEqual([ms, owner])
       }
     }),
-    { numRuns: casesOf(2000) },
+    { numRuns: scaleCaseCount(2000) },
   )
   expect([...resultKinds]).toEqual(expect.arrayContaining(['destroyed', 'owned', 'perhaps-gone', 'uncertain', 'unheard']))
 })

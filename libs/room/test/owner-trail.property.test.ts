@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { foldRoom, readOwnerTrail, type OwnerTrail, type RecordedFact } from '../src/index.js'
 import { arbitraryFacts } from './arbitraries.js'
 import { at, created, fact, ownerChanged, trailEntry } from './fixtures.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 /** Deliberately injected bugs took up to 170 runs to find, or were caught by the reference comparison. */
-const runs = { numRuns: casesOf(500) }
+const runs = { numRuns: scaleCaseCount(500) }
 const buildTrail = (facts: readonly RecordedFact[]): OwnerTrail => readOwnerTrail(facts.map(trailEntry))
 
 /** Generates facts as the service records them: every observation and some owner changes come from reconciliation. */

@@ -17,7 +17,7 @@ const operation = fc.constantFrom(...operationIds)
 const calls = fc.array(fc.tuple(operation, clients, fc.constantFrom('asked', 'accepted', 'rejected', 'not-done')), { maxLength: 6 })
 
 /** Generates a room's recorded events. Half of the rooms are recorded in event-time order, as most real rooms are. */
-export const recordedRooms = fc
+export const arbitraryRecordedRooms = fc
   .record({
     facts: arbitraryLedgers,
     calls,
@@ -125,8 +125,8 @@ const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly R
 }
 
 /** Generates a room with up to five bursts of activity, hours apart. */
-export const longRooms: fc.Arbitrary<readonly RoomEvent[]> = fc
-  .array(recordedRooms, { minLength: 1, maxLength: 5 })
+export const arbitraryLongRooms: fc.Arbitrary<readonly RoomEvent[]> = fc
+  .array(arbitraryRecordedRooms, { minLength: 1, maxLength: 5 })
   .map((bursts) =>
     bursts.reduce<readonly RoomEvent[]>((before, events, burstIndex) => [...before, ...shiftEvents(events, burstIndex, before.length)], []),
   )

@@ -18,7 +18,7 @@ const action = fc.constantFrom('give', 'give', 'give', 'rename', 'rename', 'dest
 const steps = fc.array(fc.tuple(action, delivery, fc.nat(12), fc.integer({ min: 1, max: 400 })), { minLength: 2, maxLength: 16 })
 
 /** Simulates a vendor whose callbacks may be lost, late, or duplicated, with occasional checks. Each owner is a new account. */
-export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((generatedSteps) => {
+export const arbitraryVendorHistories: fc.Arbitrary<VendorHistory> = steps.map((generatedSteps) => {
   const truth: { ms: number; owner: string | null }[] = []
   const lateCallbacks: { fact: Fact; ms: number; id: string; due: number }[] = []
   let ledger = foldRoom([])

@@ -5,29 +5,29 @@ import { type EventStore } from '../src/index.js'
 import { addOne, createSumStore, withoutDuplicateReports, withReadLog } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 describe('the aggregate cache', () => {
   it('reads only the events that other writers have added to a cached stream', async () => {
-    const { store, read } = withReadLog(createMemoryStore())
+    const { store, readRevisions } = withReadLog(createMemoryStore())
     const handler = createSumStore(store)
     await appendOk(store, 'sum-1', numberedEvents(5_000))
     expect(await handler.load('sum-1')).toMatchObject({ revision: 4_999 })
-    read.length = 0
+    readRevisions.length = 0
     await appendOk(store, 'sum-1', [numberedEvent(1)])
     expect(await handler.load('sum-1')).toMatchObject({ revision: 5_000, state: { total: 12_497_501 } })
     await handler.handle('sum-1', addOne())
     expect(await handler.load('sum-1')).toMatchObject({ revision: 5_001 })
-    expect(read).toEqual([5_000])
+    expect(readRevisions).toEqual([5_000])
   })
 
   it('reads a stream once for concurrent loads', async () => {
-    const { store, read } = withReadLog(createMemoryStore())
+    const { store, readRevisions } = withReadLog(createMemoryStore())
     await appendOk(store, 'sum-1', numberedEvents(100))
     const handler = createSumStore(store)
     const results = await Promise.all(Array.from({ length: 10 }, () => handler.load('sum-1')))
     expect(results.every(({ revision }) => revision === 99)).toBe(true)
-    expect(read).toHaveLength(100)
+    expect(readRevisions).toHaveLength(100)
   })
 
   it.each([
@@ -77,7 +77,7 @@ describe('the aggregate cache', () => {
             }
           }
         }),
-        { numRuns: casesOf(1_000) },
+        { numRuns: scaleCaseCount(1_000) },
       )
     },
   )

@@ -10,7 +10,7 @@ describe('a compacted state', () => {
     /** The number of IDs that compaction has removed. */
     readonly dropped: number
   }
-  class PastNeeded extends Error {}
+  class FullStateRequiredError extends Error {}
   const initialSum: CompactedSum = { total: 0, ids: [], dropped: 0 }
   const compaction = {
     compact: ({ ids, dropped, total }: CompactedSum): CompactedSum => ({
@@ -19,7 +19,7 @@ describe('a compacted state', () => {
       dropped: dropped + Math.max(0, ids.length - 2),
     }),
     isCompacted: ({ dropped }: CompactedSum) => dropped > 0,
-    needsFullState: (error: unknown) => error instanceof PastNeeded,
+    needsFullState: (error: unknown) => error instanceof FullStateRequiredError,
   }
   /** Adds 1 unless the ID is already in the stream. Checking that requires the full state. */
   const addOnce = (id: string) => (state: CompactedSum) => {
@@ -27,7 +27,7 @@ describe('a compacted state', () => {
       return { events: [], result: 'known' }
     }
     if (state.dropped > 0) {
-      throw new PastNeeded()
+      throw new FullStateRequiredError()
     }
     return { events: [numberedEvent(1, { id })], result: 'new' }
   }
@@ -56,18 +56,18 @@ describe('a compacted state', () => {
   })
 
   it('is used without reading the whole stream if beforeFullLoad finds the missing information', async () => {
-    const { store, read } = withReadLog(await createFilledStore())
+    const { store, readRevisions } = withReadLog(await createFilledStore())
     const handler = createAggregateStore(store)
     await handler.load('s')
-    read.length = 0
+    readRevisions.length = 0
     let isKnown = false
     const decide = (state: CompactedSum) => (isKnown ? { events: [], result: 'learnt' } : addOnce(ids[0]!)(state))
     expect(await handler.handle('s', decide, { beforeFullLoad: async () => (isKnown = true) })).toMatchObject({ result: 'learnt' })
-    expect(read).toEqual([])
+    expect(readRevisions).toEqual([])
   })
 
   it('is loaded from a snapshot, or rebuilt from the stream if the snapshot is newer than the stream', async () => {
-    const { store, read } = withReadLog(await createFilledStore())
+    const { store, readRevisions } = withReadLog(await createFilledStore())
     const snapshotAt = (revision: number) => () => ({
       state: { total: revision + 1, ids: [], dropped: revision + 1 },
       revision,
@@ -76,9 +76,9 @@ describe('a compacted state', () => {
     expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(3) }).loadFull('s')).toMatchObject({
       state: { total: 6, dropped: 0 },
     })
-    read.length = 0
+    readRevisions.length = 0
     expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
-    expect(read).toEqual([4, 5])
+    expect(readRevisions).toEqual([4, 5])
     const add = ({ total }: CompactedSum) => ({ events: [numberedEvent(1)], result: total })
     expect(await createAggregateStore(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })

@@ -41,14 +41,14 @@ export const withoutDuplicateReports = (store: EventStore): EventStore => ({
 })
 /** Wraps a store so that `read` lists the revisions of the events that were read. */
 export const withReadLog = (store: EventStore) => {
-  const read: number[] = []
+  const readRevisions: number[] = []
   return {
-    read,
+    readRevisions,
     store: {
       ...store,
       readStream: async function* (...args: Parameters<EventStore['readStream']>) {
         for await (const event of store.readStream(...args)) {
-          read.push(event.revision)
+          readRevisions.push(event.revision)
           yield event
         }
       },

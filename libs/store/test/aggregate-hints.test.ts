@@ -5,11 +5,11 @@ import { AggregateStore, type VersionedState } from '../src/index.js'
 import { addOne, createSumStore, evolve, withoutDuplicateReports, withReadLog, type Sum } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 describe('the isNew hint', () => {
   it('creates the stream without reading it', async () => {
-    const { store, read } = withReadLog(createMemoryStore())
+    const { store, readRevisions } = withReadLog(createMemoryStore())
     let readCount = 0
     const handler = createSumStore({
       ...store,
@@ -20,7 +20,7 @@ describe('the isNew hint', () => {
     })
     const outcome = await handler.handle('sum-1', addOne(), { isNew: true })
     expect(outcome).toMatchObject({ result: 0, revision: 0, state: { total: 1 } })
-    expect([readCount, read]).toEqual([0, []])
+    expect([readCount, readRevisions]).toEqual([0, []])
   })
 
   it('falls back to the stored state if the stream already exists', async () => {
@@ -61,6 +61,6 @@ describe('a command that starts from a guessed state', () => {
       expect((await collect(store.readStream('sum'))).map(({ id }) => id)).toEqual(expectedIds)
       expect(pastStates.at(-1)).toEqual(expect.objectContaining({ state: { total: expectedIds.length, ids: expectedIds } }))
     })
-    await fc.assert(property, { numRuns: casesOf(500) })
+    await fc.assert(property, { numRuns: scaleCaseCount(500) })
   })
 })

@@ -51,6 +51,6 @@ describe('appendAfterGap on SQLite', () => {
 
 describe.each(esdbTestServers)('appendAfterGap on $name', (engine) => {
   const server = engine.use()
-  const { store: openStore } = useEsdbDoubles()
+  const { openStore } = useEsdbDoubles()
   describeGaps(() => openStore(server))
 })

@@ -1,6 +1,6 @@
 import { signCallback } from '#live-engine/wire'
-import { memberBody } from '../../support/on-air-steps.js'
-import { sdkAppId, token } from '../../support/settings-for.js'
+import { buildMemberCallback } from '../../support/on-air-steps.js'
+import { sdkAppId, token } from '../../support/test-settings.js'
 import { callbackAt, type CallbackSeries } from './series.js'
 
 export type Workload =
@@ -21,7 +21,7 @@ export const createRequestSource = (workload: Workload): (() => string) => {
   }
   if ('viewers' in workload) {
     return () =>
-      formatCallbackRequest(memberBody(`watched-${nextIndex % 200}`, 'Enter', [`${workload.viewers}-${nextIndex++}`], Date.now()))
+      formatCallbackRequest(buildMemberCallback(`watched-${nextIndex % 200}`, 'Enter', [`${workload.viewers}-${nextIndex++}`], Date.now()))
   }
   const authorizationHeader = `Authorization: Bearer ${workload.secret}`
   if ('creates' in workload) {

@@ -16,7 +16,7 @@ export const measureBroadcasts = async (bench: Bench): Promise<readonly Measurem
     await importCallbacks(directory, series, 2 * count)
     return { startedAt: series.startedAt, end }
   })
-  const service = await bench.service(ledger.folder)
+  const service = await bench.service(ledger.directory)
   await service.caughtUp()
   await waitUntilIdle(service.pid)
   const requestedAt = performance.now()

@@ -184,8 +184,8 @@ const importRooms = async (directory: string, allRooms: readonly BusyRooms[], en
 const startWithRooms = async (bench: Bench, allRooms: readonly BusyRooms[]): Promise<Service> => {
   const name = allRooms.map(({ series }) => `${series.rooms}-${series.run}`).join('-')
   const original = await bench.keep(name, (directory) => importRooms(directory, allRooms))
-  const directory = await bench.folder('busy-room')
-  await cp(original.folder, directory, { recursive: true })
+  const directory = await bench.createDirectory('busy-room')
+  await cp(original.directory, directory, { recursive: true })
   return startAndCatchUp(bench, directory)
 }
 
@@ -257,7 +257,7 @@ export const measureBusyRoomsOnEventStore = async (bench: Bench): Promise<readon
   }
   const run = `busy${Date.now().toString(36)}`
   const allRooms = [createBusyRooms(run, shortRoomCount, 100), createBusyRooms(run, 1, bench.isQuick ? 1_000 : 10_000)]
-  const directory = await bench.folder('busy-room')
+  const directory = await bench.createDirectory('busy-room')
   const env = { EVENT_STORE_URL: server }
   await importRooms(directory, allRooms, env)
   const service = await startAndCatchUp(bench, directory, env)

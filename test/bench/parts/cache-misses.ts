@@ -26,7 +26,7 @@ export const measureCacheMisses = async (bench: Bench): Promise<readonly Measure
   const createSeries = (receiver: string): CallbackSeries => ({ run: run + receiver, shape: 'endless', rooms, startedAt: 0 })
   const roomCreationLoad = { connections: 128, count: rooms, ...noTimeLimit }
 
-  const directory = await bench.folder('cache-misses')
+  const directory = await bench.createDirectory('cache-misses')
   const firstInstance = await bench.service(directory, { EVENT_STORE_URL: server })
   await createCallbackSender(bench, firstInstance, createSeries('s'))(roomCreationLoad)
   const sendToFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { readChartMemoryLimitMb } from '../../deploy/support/chart.js'
-import { peakResidentMb } from '../../support/process-stats.js'
+import { readPeakResidentMb } from '../../support/process-stats.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender, compareCallbacks } from '../callback-load.js'
 import type { Measurement } from '../measurement.js'
@@ -13,7 +13,7 @@ const mixes = { 'whole lives': 'lives', 'owner changes': 'handedOn' } as const
 export const measureCallbacks = async (bench: Bench): Promise<readonly Measurement[]> => {
   const measurements: Measurement[] = []
   for (const [mix, shape] of Object.entries(mixes)) {
-    const directory = await bench.folder('callbacks')
+    const directory = await bench.createDirectory('callbacks')
     const rooms = bench.isQuick ? 2_000 : 20_000
     const series: CallbackSeries = { run: 'bench', shape, rooms, startedAt: Date.now() - 3_600_000 }
     const service = await bench.service(directory)
@@ -38,7 +38,7 @@ export const measureCallbacks = async (bench: Bench): Promise<readonly Measureme
     measurements.push({
       what: `${mix}: peak memory, against the Helm chart's limit`,
       unit: 'MB',
-      values: [peakResidentMb(service.pid)],
+      values: [readPeakResidentMb(service.pid)],
       target: { atMost: readChartMemoryLimitMb() },
     })
     await service.stop()

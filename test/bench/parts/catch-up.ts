@@ -10,9 +10,9 @@ import type { Service } from '../service.js'
 
 /** Measures one consumer that reads a whole ledger. The baseline reads the same events directly from the store. */
 export const measureCatchUp = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const { folder: directory, events } = await bench.ledger('middle')
+  const { directory, events } = await bench.ledger('middle')
   // The baseline needs a copy because the service locks its database file.
-  const copy = join(await bench.folder('scan'), 'room-ledger.db')
+  const copy = join(await bench.createDirectory('scan'), 'room-ledger.db')
   await copyFile(join(directory, 'room-ledger.db'), copy)
   const scanner = bench.child('scan.ts', [copy])
   const service = await bench.service(directory)

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { startBrowser } from '../../browser/browser.js'
 import { openConsole } from '../../browser/console.js'
-import { pathOf } from '../../support/needing.js'
+import { findProgramPath } from '../../support/required-programs.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { waitUntilIdle } from '../idle.js'
@@ -9,19 +9,19 @@ import { importCallbacks } from '../ledger.js'
 
 /** Measures the console in a real browser, with many rooms and with one room that has a long history. */
 export const measureConsole = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const chromium = pathOf('chromium')
+  const chromium = findProgramPath('chromium')
   if (!chromium) {
     console.error('Skipping the console benchmark because Chromium is not installed.')
     return []
   }
   const [rooms, entries] = bench.isQuick ? [2_000, 1_000] : [100_000, 10_000]
-  const { folder } = await bench.keep(`console-of-${rooms}`, async (folder) => {
+  const { directory } = await bench.keep(`console-of-${rooms}`, async (directory) => {
     const startedAt = Date.now() - 3_600_000
-    await importCallbacks(folder, { run: 'list', shape: 'endless', rooms, startedAt }, rooms)
-    await importCallbacks(folder, { run: 'long', shape: 'endless', rooms: 1, startedAt: startedAt + rooms }, entries)
+    await importCallbacks(directory, { run: 'list', shape: 'endless', rooms, startedAt }, rooms)
+    await importCallbacks(directory, { run: 'long', shape: 'endless', rooms: 1, startedAt: startedAt + rooms }, entries)
     return {}
   })
-  const service = await bench.service(folder)
+  const service = await bench.service(directory)
   await service.caughtUp()
   await waitUntilIdle(service.pid)
 

@@ -11,8 +11,8 @@ const batchSize = 500
 /** Measures delivering a whole ledger to a webhook. The baseline sends the same requests with bare undici. */
 export const measureDeliveries = async (bench: Bench): Promise<readonly Measurement[]> => {
   // Use a copy, because webhook positions are written to the ledger.
-  const directory = await bench.folder('deliveries')
-  await cp((await bench.ledger('middle')).folder, directory, { recursive: true })
+  const directory = await bench.createDirectory('deliveries')
+  await cp((await bench.ledger('middle')).directory, directory, { recursive: true })
   const service = await bench.service(directory, { DELIVERY_ALLOW: '127.0.0.1' })
   await service.caughtUp()
   await waitUntilIdle(service.pid)

@@ -11,7 +11,7 @@ import { importCallbacks } from '../ledger.js'
 export const measureErasure = async (bench: Bench): Promise<readonly Measurement[]> => {
   const count = bench.isQuick ? 20_000 : 200_000
   const accountCount = 40
-  const { folder: directory } = await bench.keep(`erasure-${count}-${Date.now()}`, async (ledgerDirectory) => {
+  const { directory } = await bench.keep(`erasure-${count}-${Date.now()}`, async (ledgerDirectory) => {
     await importCallbacks(
       ledgerDirectory,
       { run: 'show', shape: 'broadcasts', rooms: accountCount, startedAt: Date.now() - count * 3000 - 3_600_000 },

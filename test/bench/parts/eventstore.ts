@@ -22,7 +22,7 @@ export const measureEventStore = async (bench: Bench): Promise<readonly Measurem
     rooms: 10_000_000,
     startedAt: Date.now() - 6 * 3_600_000,
   })
-  const service = await bench.service(await bench.folder('eventstore'), { EVENT_STORE_URL: server })
+  const service = await bench.service(await bench.createDirectory('eventstore'), { EVENT_STORE_URL: server })
   const sendToService = createCallbackSender(bench, service, createSeries('s'))
   await sendToService({ connections: 32, count: 2_000, seconds: 30 })
   const sendToFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))

@@ -10,7 +10,7 @@ export const measureForwarding = async (bench: Bench): Promise<readonly Measurem
   const [healthy, hanging] = [await startReceiver(), await startReceiver(() => new Promise(() => undefined))]
   const createSender = async (name: string, env: Record<string, string>) => {
     const series: CallbackSeries = { run: 'bench', shape: 'lives', rooms: bench.isQuick ? 200 : 2_000, startedAt: Date.now() - 3_600_000 }
-    const send = createCallbackSender(bench, await bench.service(await bench.folder(name), env), series)
+    const send = createCallbackSender(bench, await bench.service(await bench.createDirectory(name), env), series)
     return () => send({ connections: 8 })
   }
   try {

@@ -32,7 +32,7 @@ const pages: Readonly<Record<string, { readonly path: (room: string) => string; 
 
 /** Measures how the cost of a callback and of an uncached page changes as a room grows. */
 const measureGrowth = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const directory = await bench.folder('growth')
+  const directory = await bench.createDirectory('growth')
   const lengths = bench.isQuick ? [10, 100, 1_000] : [10, 100, 1_000, 10_000, 100_000]
   // Use many short rooms, because the measurement's own callbacks would otherwise make them long.
   const createSeries = (facts: number): CallbackSeries => ({
@@ -95,7 +95,7 @@ export const measureLongHistories = async (bench: Bench): Promise<readonly Measu
   const measurements = [...(await measureGrowth(bench))]
   const { url: bareUrl } = await bench.baseline()
   for (const [rooms, facts, shape] of listHistoryCases(bench.isQuick)) {
-    const directory = await bench.folder('past')
+    const directory = await bench.createDirectory('past')
     const oldSeries: CallbackSeries = { run: 'old', shape, rooms, startedAt }
     await importCallbacks(directory, oldSeries, rooms * facts)
     const service = await bench.service(directory)

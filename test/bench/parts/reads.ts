@@ -35,7 +35,7 @@ export const measureReads = async (bench: Bench): Promise<readonly Measurement[]
   const generator = bench.generator()
   const seconds = bench.seconds / 2
   const startReader = async (ledger: Ledger) => {
-    const { url, secret, pid, caughtUp } = await bench.service(ledger.folder)
+    const { url, secret, pid, caughtUp } = await bench.service(ledger.directory)
     await caughtUp()
     await waitUntilIdle(pid)
     return (page: string, connections: number) => (): Promise<LoadResult> =>

@@ -19,7 +19,7 @@ export const measureRebuild = async (bench: Bench): Promise<readonly Measurement
 
 const measureLedgerRebuild = async (
   bench: Bench,
-  { folder: directory, events }: Ledger,
+  { directory, events }: Ledger,
   rounds: number,
   targetSeconds: number,
 ): Promise<readonly Measurement[]> => {

@@ -12,9 +12,9 @@ import { listEndpointPaths } from './reads.js'
 export const measureScale = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
   const prepareLoads = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<LoadResult>>>> => {
-    const directory = await bench.folder('scale')
+    const directory = await bench.createDirectory('scale')
     // Preserve timestamps, because the service treats a file with a different modification time as altered.
-    await cp(ledger.folder, directory, { recursive: true, preserveTimestamps: true })
+    await cp(ledger.directory, directory, { recursive: true, preserveTimestamps: true })
     const service = await bench.service(directory)
     await service.caughtUp()
     await waitUntilIdle(service.pid)

@@ -18,7 +18,7 @@ const shapes: Readonly<Record<string, CallbackSeries>> = {
 
 /** Measures less common callback workloads, to catch optimizations that help only the most common workload. */
 export const measureWorkloadShapes = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const directory = await bench.folder('shapes')
+  const directory = await bench.createDirectory('shapes')
   // These rooms are no longer cached when their next callback arrives.
   const facts = bench.isQuick ? 1_000 : 10_000
   const longRooms: CallbackSeries = { run: 'deep', shape: 'endless', rooms: 10, startedAt }

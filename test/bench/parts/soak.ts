@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSandbox } from '../../support/sandbox.js'
-import { adminAccount, sdkAppId, secretKey, token } from '../../support/settings-for.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../../support/test-settings.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import type { LoadResult, CallbackSeries } from '../generator/index.js'
@@ -32,7 +32,7 @@ const summarizeMemory = (label: string, memory: readonly number[]): readonly Mea
 /** Runs ten minutes of callbacks and reads, and nothing else, against rooms with a long history. */
 export const runRoomSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
   const { minutes, seconds, facts } = getSoakSize(bench)
-  const directory = await bench.folder('soak')
+  const directory = await bench.createDirectory('soak')
   const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
   await importCallbacks(directory, series, from)
@@ -57,7 +57,7 @@ export const runFullSoak = async (bench: Bench): Promise<readonly Measurement[]>
   await using cleanup = new AsyncDisposableStack()
   cleanup.defer(sandbox.close)
   await sandbox.listen(0)
-  const directory = await bench.folder('soak')
+  const directory = await bench.createDirectory('soak')
   const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
   await importCallbacks(directory, series, from)
@@ -65,7 +65,7 @@ export const runFullSoak = async (bench: Bench): Promise<readonly Measurement[]>
   const { url, secret } = service
   sandbox.setCallback(`${url}/callbacks/live`, token)
   const subscriberOptions = { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: subscribers }
-  await bench.child('../support/chaos/feed-crowd.ts').request({ connect: subscriberOptions })
+  await bench.child('../support/chaos/feed-subscriber-process.ts').request({ connect: subscriberOptions })
 
   const [vendor, dashboard, readers] = [bench.generator(), bench.generator(), bench.generator()]
   const paths = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...roomPaths]

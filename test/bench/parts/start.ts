@@ -14,7 +14,10 @@ export const measureStartup = async (bench: Bench): Promise<readonly Measurement
     await service.stop()
     return seconds
   }
-  const seconds = await measureInRounds(bench.rounds, { middle: () => timeStartup(middle.folder), large: () => timeStartup(large.folder) })
+  const seconds = await measureInRounds(bench.rounds, {
+    middle: () => timeStartup(middle.directory),
+    large: () => timeStartup(large.directory),
+  })
   const [middleLabel, largeLabel] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
   return [
     { what: `start with ${middleLabel}`, unit: 's', values: seconds.middle, target: { atMost: 3 } },

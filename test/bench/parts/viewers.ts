@@ -8,7 +8,7 @@ const viewerCallbacksPerSecond = 10 * roomCallbacksPerSecond
 
 /** Measures room callbacks while on-air recording ignores ten times as many viewer callbacks. The baseline has no viewer callbacks. */
 export const measureViewerCallbacks = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const { url } = await bench.service(await bench.folder('viewers'), { LIVE_RECORD_ON_AIR: 'true' })
+  const { url } = await bench.service(await bench.createDirectory('viewers'), { LIVE_RECORD_ON_AIR: 'true' })
   const [roomGenerator, viewerGenerator] = [bench.generator(), bench.generator()]
   const seconds = bench.isQuick ? 1 : 7
   const series: CallbackSeries = { run: 'bench', shape: 'lives', rooms: 200, startedAt: Date.now() - 30_000 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runInstanceKillScenario, runSharedKeyScenario } from '../../support/chaos/two-instances.js'
-import { realServer } from '../../support/test-store.js'
+import { realServerUrl } from '../../support/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
 import { seed } from '../../support/chaos/size.js'
 
@@ -8,10 +8,10 @@ describe(`a pair of service instances that share a store (CHAOS_SEED=${seed})`, 
   let double: Double | undefined
   let eventStoreUrl: string
   beforeAll(async () => {
-    if (realServer === undefined) {
+    if (realServerUrl === undefined) {
       double = await startDouble()
     }
-    eventStoreUrl = realServer ?? double!.url
+    eventStoreUrl = realServerUrl ?? double!.url
   })
   afterAll(() => double?.close())
 

@@ -32,7 +32,7 @@ describe('the service on an EventStoreDB cluster that loses its leader', () => {
       const pendingResponse = world.callback(buildCallback(n)).then(({ status }) => void statuses.push(status))
       // The cluster has no leader between these two steps.
       if (n === 10) {
-        setTimeout(() => cluster.lead(2), 300)
+        setTimeout(() => cluster.setLeader(2), 300)
       }
       await pendingResponse
     }

@@ -5,7 +5,7 @@ import { createChaosEnvironment, type ChaosEnvironment } from '../../support/cha
 import { spawnInstance, type ServiceInstance } from '../../support/chaos/service-instance.js'
 import { eventually } from '../../support/eventually.js'
 import { startReceiver } from '../../support/receiver.js'
-import { realServer } from '../../support/test-store.js'
+import { realServerUrl } from '../../support/test-store.js'
 
 let environment: ChaosEnvironment
 let receiver: Awaited<ReturnType<typeof startReceiver>>
@@ -14,10 +14,10 @@ let instances: readonly ServiceInstance[]
 beforeAll(async () => {
   environment = await createChaosEnvironment()
   receiver = await startReceiver()
-  if (realServer === undefined) {
+  if (realServerUrl === undefined) {
     double = await startDouble()
   }
-  const spawn = (name: string) => spawnInstance(environment, name, realServer ?? double!.url, { DELIVERY_ALLOW: '127.0.0.1' })
+  const spawn = (name: string) => spawnInstance(environment, name, realServerUrl ?? double!.url, { DELIVERY_ALLOW: '127.0.0.1' })
   instances = [await spawn('one'), await spawn('two')]
 })
 afterAll(async () => {
@@ -29,19 +29,19 @@ afterAll(async () => {
 })
 
 it('only one of two instances delivers webhooks, and the other takes over without losing events', async () => {
-  const { callback } = createChaosClients(environment)
-  const roomId = `${environment.run}-followed`
+  const { sendCallback } = createChaosClients(environment)
+  const roomId = `${environment.runId}-followed`
   const getReceivedRevisions = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
   const sendCallbacks = async (count: number): Promise<void> => {
     for (let n = 0; n < count; n += 1) {
       const RoomInfo = { RoomId: roomId, RoomName: `name ${n} ${getReceivedRevisions().length}` }
       const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo }
-      expect(await callback(body)).toBe(true)
+      expect(await sendCallback(body)).toBe(true)
     }
   }
   const headers = { Authorization: `Bearer ${environment.secret}`, 'Content-Type': 'application/json' }
   const body = JSON.stringify({ url: receiver.url, roomId, from: 'now' })
-  expect((await fetch(`${environment.next()}/v1/webhooks/shared`, { method: 'PUT', headers, body })).status).toBe(201)
+  expect((await fetch(`${environment.nextInstanceUrl()}/v1/webhooks/shared`, { method: 'PUT', headers, body })).status).toBe(201)
   await sendCallbacks(20)
   await eventually(() => getReceivedRevisions().length === 20)
 

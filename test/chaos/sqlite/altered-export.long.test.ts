@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { runAlteredExportScenario } from '../../support/chaos/altered-export.js'
-import { isFull, numberFromEnv, seed, sized } from '../../support/chaos/size.js'
+import { isFullSize, numberFromEnv, seed, sized } from '../../support/chaos/size.js'
 
 const size = sized({ sample: { events: 2_000, times: 24 }, full: { events: 200_000, times: 100 } })
 const events = numberFromEnv('ALTERED_EXPORT_EVENTS', size.events)
@@ -15,5 +15,5 @@ it(
     expect(peakMb).toBeGreaterThan(20)
     expect(peakMb).toBeLessThan(200)
   },
-  isFull ? 3_600_000 : 180_000,
+  isFullSize ? 3_600_000 : 180_000,
 )

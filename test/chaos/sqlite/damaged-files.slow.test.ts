@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
-import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
-import { serve, urlOf, type Program } from '../../support/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { serve, waitForUrl, type Program } from '../../support/program.js'
 
 describe('a service that starts with damaged files', () => {
   let directory: string
@@ -25,7 +25,7 @@ describe('a service that starts with damaged files', () => {
 
   const start = (): Program => {
     const program = serve(directory, {
-      ...settingsFor(directory),
+      ...buildTestSettings(directory),
       EVENT_STORE_URL: `sqlite:${join(directory, 'room-ledger.db')}`,
     })
     programs.push(program)
@@ -34,7 +34,7 @@ describe('a service that starts with damaged files', () => {
   /** @returns the ID of one room in the generated ledger */
   const createLedger = async (): Promise<string> => {
     const program = start()
-    const vendor = createCallbackClient(await urlOf(program), 4)
+    const vendor = createCallbackClient(await waitForUrl(program), 4)
     for (let n = 0; n < 20; n += 1) {
       await vendor.send(buildLoadCallback(4, n, 1_700_000_000_000).body)
     }
@@ -67,15 +67,15 @@ describe('a service that starts with damaged files', () => {
       await flipBit(name)
     }
     const program = start()
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     expect(program.stdout()).toMatch(/directory\.db was modified after it was closed\. Rebuilding it from the event log/)
     expect(program.stdout()).toMatch(/audit\.db was modified after it was closed\. Rebuilding it from the event log/)
     await eventually(
-      () => callWith(secret)(`${url}/v1/rooms/${roomId}/history`, 'GET'),
+      () => createApiCaller(secret)(`${url}/v1/rooms/${roomId}/history`, 'GET'),
       ({ body }) => body.items?.length === 5,
     )
     const { body } = await eventually(
-      () => callWith(secret)(`${url}/v1/rooms?sort=roomId`, 'GET'),
+      () => createApiCaller(secret)(`${url}/v1/rooms?sort=roomId`, 'GET'),
       (response) => response.body.items?.length === 4,
     )
     expect(body.items).toMatchObject(Array.from({ length: 4 }, () => ({ owner: 'owner-4' })))

@@ -7,8 +7,8 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { signCallback } from '#live-engine/wire'
 import { buildLoadCallback } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
-import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
-import { serve, urlOf, type Program } from '../../support/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { serve, waitForUrl, type Program } from '../../support/program.js'
 import { listFullDiskSimulations, type FillableDisk, type FullDiskSimulation } from '../../support/full-disk.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
@@ -28,11 +28,11 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
     await sandbox.listen(0)
     secret = (await writeKey(parentDirectory)).secret
     program = serve(parentDirectory, {
-      ...settingsFor(parentDirectory, sandbox.url),
-      DATA_DIR: disk.folder,
-      EVENT_STORE_URL: `sqlite:${join(disk.folder, 'room-ledger.db')}`,
+      ...buildTestSettings(parentDirectory, sandbox.url),
+      DATA_DIR: disk.directory,
+      EVENT_STORE_URL: `sqlite:${join(disk.directory, 'room-ledger.db')}`,
     })
-    url = await urlOf(program)
+    url = await waitForUrl(program)
     sandbox.setCallback(`${url}/callbacks/live`, token)
   })
   afterAll(async () => {
@@ -44,7 +44,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
   })
 
   const startedAt = 1_700_000_000_000
-  const call = (method: string, path: string, body?: object) => callWith(secret)(`${url}${path}`, method, body)
+  const call = (method: string, path: string, body?: object) => createApiCaller(secret)(`${url}${path}`, method, body)
   const getReadinessStatus = async (): Promise<number> => (await call('GET', '/health/ready')).status
   const send = async (n: number) => {
     const { body } = buildLoadCallback(rooms, n, startedAt)
@@ -110,7 +110,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
 
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
-    const store = await openSqliteEventStore(join(disk.folder, 'room-ledger.db'))
+    const store = await openSqliteEventStore(join(disk.directory, 'room-ledger.db'))
     const times: number[] = []
     for await (const { stream, metadata } of store.readAll({ prefixes: ['room-bench-'] })) {
       if (stream !== 'room-wanted') {

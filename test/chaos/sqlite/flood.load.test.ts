@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { runFloodScenario } from '../../support/chaos/flood.js'
-import { isFull, numberFromEnv } from '../../support/chaos/size.js'
+import { isFullSize, numberFromEnv } from '../../support/chaos/size.js'
 
-if (isFull) {
+if (isFullSize) {
   const minutes = numberFromEnv('FLOOD_MINUTES', 5)
   it(
     `the service keeps its memory use stable and stores exactly the accepted callbacks at twice the maximum load for ${minutes} minutes`,

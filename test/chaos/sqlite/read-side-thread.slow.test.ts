@@ -6,8 +6,8 @@ import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
-import { serve, urlOf, type Program } from '../../support/program.js'
-import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
+import { serve, waitForUrl, type Program } from '../../support/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
 
 /** Preloaded in every thread. It crashes the read-model worker thread with an uncaught error whenever a file named `crash` exists. */
 const crashInjector = `
@@ -37,10 +37,13 @@ afterEach(async () => {
 })
 
 it('the read-model worker thread restarts after repeated crashes without missing an event', async () => {
-  const call = callWith((await writeKey(directory)).secret)
+  const call = createApiCaller((await writeKey(directory)).secret)
   await writeFile(join(directory, 'injected.mjs'), crashInjector)
-  program = serve(directory, { ...settingsFor(directory), NODE_OPTIONS: `--import ${pathToFileURL(join(directory, 'injected.mjs')).href}` })
-  const url = await urlOf(program)
+  program = serve(directory, {
+    ...buildTestSettings(directory),
+    NODE_OPTIONS: `--import ${pathToFileURL(join(directory, 'injected.mjs')).href}`,
+  })
+  const url = await waitForUrl(program)
   const vendor = createCallbackClient(url, 4)
   let sentCount = 0
   const send = async (): Promise<void> => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { runSiegeScenario } from '../../support/chaos/siege.js'
-import { isFull, numberFromEnv, sized } from '../../support/chaos/size.js'
+import { isFullSize, numberFromEnv, sized } from '../../support/chaos/size.js'
 
-const seconds = isFull ? numberFromEnv('SIEGE_MINUTES', 5) * 60 : 10
+const seconds = isFullSize ? numberFromEnv('SIEGE_MINUTES', 5) * 60 : 10
 const { maxMb, extraTimeoutMs, ...size } = sized({
   sample: { connections: 200, events: 5_000, maxMb: 900, extraTimeoutMs: 170_000 },
   full: { connections: 2_000, events: 20_000, maxMb: 1_200, extraTimeoutMs: 900_000 },

@@ -25,7 +25,7 @@ export interface ComposeService {
   readonly networkMode: string | undefined
   readonly restart: string | undefined
   /** Whether the service has both a memory limit and a process limit. */
-  readonly limited: boolean
+  readonly hasResourceLimits: boolean
   readonly entrypoint: readonly string[] | undefined
   readonly healthcheck: readonly string[] | undefined
   /** Maps each dependency's name to its start condition. */
@@ -91,7 +91,7 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
     securityOpt: raw.security_opt ?? [],
     networkMode: raw.network_mode,
     restart: raw.restart,
-    limited: raw.mem_limit !== undefined && raw.pids_limit !== undefined,
+    hasResourceLimits: raw.mem_limit !== undefined && raw.pids_limit !== undefined,
     entrypoint: raw.entrypoint ?? undefined,
     healthcheck: raw.healthcheck?.test,
     dependsOn: Object.fromEntries(Object.entries(raw.depends_on ?? {}).map(([name, { condition }]) => [name, condition])),

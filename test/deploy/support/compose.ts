@@ -38,7 +38,7 @@ export const resolveWithCompose = (
   variables: ComposeVariables = {},
 ): ComposeModel => {
   if (!installedCommand) {
-    throw new Error('docker compose is not here')
+    throw new Error('Docker Compose is not installed.')
   }
   // Passing the file name keeps Compose from loading a developer's override file.
   const args = ['-f', file, '--env-file', '/dev/null', ...profiles.flatMap((profile) => ['--profile', profile]), 'config']
@@ -82,7 +82,7 @@ const mapFiles = (files: RawCompose['configs'] = {}, resolveFile: (path: string)
   Object.fromEntries(Object.entries(files).map(([name, { file }]) => [name, { file: resolveFile(file) }]))
 
 /** Uses Docker Compose if it is installed, and the parser otherwise. */
-export const resolve = composeCommand ? resolveWithCompose : resolveWithoutDocker
+export const resolveCompose = composeCommand ? resolveWithCompose : resolveWithoutDocker
 
 /** Prints which resolver is in use, because the parser validates less than Docker Compose does. */
 export const logComposeResolver = (): void =>

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto'
 import type { InMemoryLog } from './log.js'
 import type { LogRecord } from './record.js'
 import { isTombstone, tombstoneRevision } from './record.js'
-import { softDeleteMarker, isMetastream, originalOf, parseMetadata } from './stream-metadata.js'
+import { softDeleteMarker, isMetastream, toOriginalStreamName, parseMetadata } from './stream-metadata.js'
 
 /** The simulated delay before `$by_category` writes a link, in milliseconds. */
 const linkDelayMs = 3
 
 /** Returns a stream's category, such as `room` for `room-1`. System streams and streams without a dash have none. */
-export const categoryOf = (stream: string): string | undefined => {
+export const getCategory = (stream: string): string | undefined => {
   const dash = stream.indexOf('-')
   return dash > 0 && !stream.startsWith('$') ? stream.slice(0, dash) : undefined
 }
@@ -40,8 +40,8 @@ export const linkByCategory = (log: InMemoryLog, isRunning: () => boolean): (() 
 
 const linkRecord = (log: InMemoryLog, record: LogRecord): void => {
   const isDeletion = isTombstone(record) || isSoftDeletion(record)
-  const stream = isSoftDeletion(record) ? originalOf(record.stream) : record.stream
-  const category = categoryOf(stream)
+  const stream = isSoftDeletion(record) ? toOriginalStreamName(record.stream) : record.stream
+  const category = getCategory(stream)
   if (category === undefined) {
     return
   }

@@ -9,7 +9,7 @@ export interface StreamWriteState {
   readonly hasMetadata: boolean
   idAt(revision: number): string | undefined
   /** Returns the revision of an event ID in this stream, if the ID is still in the server's cache. */
-  remembered(id: string): number | undefined
+  getCachedRevision(id: string): number | undefined
 }
 
 export type AppendCheckResult =
@@ -41,7 +41,7 @@ export const checkAppend = (stream: StreamWriteState, expected: ExpectedStreamSt
     }
   }
   if (expected === 'any' || expected === 'streamExists') {
-    const cachedRevisions = ids.map((id) => stream.remembered(id))
+    const cachedRevisions = ids.map((id) => stream.getCachedRevision(id))
     const firstUnknownIndex = cachedRevisions.indexOf(undefined)
     if (firstUnknownIndex === 0 || ids.length === 0) {
       return ok

@@ -7,8 +7,8 @@ import {
   softDeleteMarker,
   firstVisibleRevision,
   isMetastream,
-  metastreamOf,
-  originalOf,
+  toMetastreamName,
+  toOriginalStreamName,
   parseMetadata,
   withTruncateBefore,
 } from './stream-metadata.js'
@@ -35,7 +35,7 @@ export interface InMemoryLog {
   /** Clears the cache of event IDs, as a server restart does. */
   forgetIds(): void
   /** Truncates the log to `count` records, as restoring a backup would. New events reuse the positions of the removed ones. */
-  cutTo(count: number): void
+  truncateTo(count: number): void
 }
 
 interface Stream {
@@ -56,8 +56,8 @@ export const createLog = (): InMemoryLog => {
   const emptyStream: Stream = { records: [], tombstoned: false }
   const getStream = (name: string): Stream => streams.get(name) ?? emptyStream
   const isTombstoned = (name: string): boolean =>
-    getStream(name).tombstoned || (isMetastream(name) && getStream(originalOf(name)).tombstoned)
-  const getMetadataRecord = (name: string): LogRecord | undefined => getStream(metastreamOf(name)).records.at(-1)
+    getStream(name).tombstoned || (isMetastream(name) && getStream(toOriginalStreamName(name)).tombstoned)
+  const getMetadataRecord = (name: string): LogRecord | undefined => getStream(toMetastreamName(name)).records.at(-1)
   const metadata = (name: string): StreamMetadata => (isMetastream(name) ? { maxCount: 1 } : parseMetadata(getMetadataRecord(name)))
   const isSoftDeleted = (name: string): boolean => metadata(name).truncateBefore === softDeleteMarker
 
@@ -73,7 +73,7 @@ export const createLog = (): InMemoryLog => {
     return record
   }
   const writeMetadata = (name: string, data: Uint8Array): LogRecord =>
-    write(metastreamOf(name), { id: randomUUID(), type: '$metadata', isJson: true, data, metadata: new Uint8Array() })
+    write(toMetastreamName(name), { id: randomUUID(), type: '$metadata', isJson: true, data, metadata: new Uint8Array() })
 
   const check = (name: string, expected: ExpectedStreamState, ids: readonly string[]): AppendCheckResult => {
     const streamRecords = getStream(name).records
@@ -84,7 +84,7 @@ export const createLog = (): InMemoryLog => {
         softDeleted: isSoftDeleted(name),
         hasMetadata: getMetadataRecord(name) !== undefined,
         idAt: (revision) => streamRecords[revision]?.id,
-        remembered: (id) => {
+        getCachedRevision: (id) => {
           const cached = idCache.get(id)
           return cached?.stream === name ? cached.revision : undefined
         },
@@ -126,8 +126,8 @@ export const createLog = (): InMemoryLog => {
       const head = getStream(name).records.length - 1
       const streamToUndelete = isSoftDeleted(name)
         ? name
-        : isMetastream(name) && isSoftDeleted(originalOf(name))
-          ? originalOf(name)
+        : isMetastream(name) && isSoftDeleted(toOriginalStreamName(name))
+          ? toOriginalStreamName(name)
           : undefined
       for (const event of events) {
         write(name, event)
@@ -176,7 +176,7 @@ export const createLog = (): InMemoryLog => {
     forgetIds: () => {
       idCache = new Map()
     },
-    cutTo: (count) => {
+    truncateTo: (count) => {
       for (const { stream, type } of records.slice(count)) {
         const streamState = streams.get(stream)!
         if (type === '$streamDeleted') {

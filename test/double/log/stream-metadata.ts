@@ -14,8 +14,8 @@ export interface StreamMetadata {
 export const softDeleteMarker = 9_223_372_036_854_775_807n
 
 export const isMetastream = (stream: string): boolean => stream.startsWith('$$')
-export const metastreamOf = (stream: string): string => `$$${stream}`
-export const originalOf = (metastream: string): string => metastream.slice(2)
+export const toMetastreamName = (stream: string): string => `$$${stream}`
+export const toOriginalStreamName = (metastream: string): string => metastream.slice(2)
 
 /** Parses a metadata event. `$tb` is read from the raw text, because the soft-delete value is too large for a JavaScript number. */
 export const parseMetadata = (record: LogRecord | undefined): StreamMetadata => {

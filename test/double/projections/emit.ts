@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { inheritedFrom } from './engine/inherited.js'
+import { getInheritedMetadata } from './engine/inherited-metadata.js'
 import type { ResultEmission } from './engine/results.js'
 import { toJson } from './engine/state-json.js'
 import type { InMemoryLog } from '../log/log.js'
@@ -61,8 +61,8 @@ export const createEmitter = (
         const { stream, metadata, causeless } = emission
         claimStream(stream)
         const body = encodeBody(log, emission)
-        const causalMetadata = causeless ? {} : { ...inheritedFrom(cause.event.metadata), ...metadata, $causedBy: cause.event.id }
-        const encodedMetadata = Buffer.from(toJson('emitted metadata', { $v, ...cause.mark, ...causalMetadata }))
+        const causalMetadata = causeless ? {} : { ...getInheritedMetadata(cause.event.metadata), ...metadata, $causedBy: cause.event.id }
+        const encodedMetadata = Buffer.from(toJson('emitted metadata', { $v, ...cause.positionMetadata, ...causalMetadata }))
         log.append(stream, [{ id: randomUUID(), ...body, metadata: encodedMetadata }], 'any')
         lastWrittenRevisions.set(stream, log.stream(stream).length - 1)
       }

@@ -6,16 +6,16 @@ export type ManagedProjectionStatus = 'Running' | 'Stopped' | 'Aborted/Stopped' 
 export interface ManagedProjection {
   readonly name: string
   readonly id: number
-  kept: PersistedProjection
+  config: PersistedProjection
   progress: ProjectionProgress
   status: ManagedProjectionStatus
   reason: string
   /** Undefined while the projection is stopped or if its source does not compile. */
   running: RunningProjection | undefined
   /** The version that last ran, which is the version that the server reports. */
-  ranAs: number
+  lastRunVersion: number
   /** True if the source does not compile. The server then cannot even report the projection's statistics. */
-  broken: boolean
+  hasCompileError: boolean
 }
 
 /** The server's name for the reason that it rejected a command. */

@@ -24,17 +24,17 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
   }
   const start = (projection: ManagedProjection): void => {
     projection.reason = ''
-    projection.broken = false
+    projection.hasCompileError = false
     projection.status = 'Running'
-    projection.ranAs = projection.kept.version
+    projection.lastRunVersion = projection.config.version
     if (isSystemProjection(projection.name)) {
       return
     }
     try {
-      projection.running = startProjection(log, projection.name, projection.id, projection.kept, projection.progress)
+      projection.running = startProjection(log, projection.name, projection.id, projection.config, projection.progress)
     } catch {
       projection.running = undefined
-      projection.broken = true
+      projection.hasCompileError = true
     }
     scheduleBatch()
   }
@@ -56,16 +56,16 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
   const unsubscribe = log.onCommit(() => scheduleBatch())
 
   const updateConfig = (projection: ManagedProjection, changes: Partial<PersistedProjection>): void => {
-    projection.kept = { ...projection.kept, ...changes, version: projection.kept.version + 1 }
-    writePersistedProjection(log, projection.name, projection.kept)
+    projection.config = { ...projection.config, ...changes, version: projection.config.version + 1 }
+    writePersistedProjection(log, projection.name, projection.config)
   }
   const withProjection = (name: string, action: (projection: ManagedProjection) => RejectionReason | void): RejectionReason | undefined => {
     const projection = projections.get(name)
     return projection ? (action(projection) ?? undefined) : 'NotFound'
   }
-  const compiles = ({ name, id, kept }: ManagedProjection): boolean => {
+  const compiles = ({ name, id, config }: ManagedProjection): boolean => {
     try {
-      startProjection(log, name, id, kept, createInitialProgress())
+      startProjection(log, name, id, config, createInitialProgress())
       return true
     } catch {
       return false
@@ -81,19 +81,26 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
       if (projections.has(name)) {
         return 'Conflict'
       }
-      const kept: PersistedProjection = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: getNextVersion(log, name) }
+      const config: PersistedProjection = {
+        query,
+        emitEnabled,
+        enabled: true,
+        deleted: false,
+        epoch: -1,
+        version: getNextVersion(log, name),
+      }
       const id = writeCreated(log, name)
-      writePersistedProjection(log, name, kept)
+      writePersistedProjection(log, name, config)
       const projection: ManagedProjection = {
         name,
         id,
-        kept,
+        config,
         progress: createInitialProgress(),
         status: 'Running',
         reason: '',
         running: undefined,
-        ranAs: 0,
-        broken: false,
+        lastRunVersion: 0,
+        hasCompileError: false,
       }
       projections.set(name, projection)
       start(projection)
@@ -102,16 +109,16 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
     update: (name, query, emitEnabled) =>
       withProjection(name, (projection) => {
         updateConfig(projection, { query, ...(emitEnabled !== undefined && { emitEnabled }) })
-        if (projection.kept.enabled) {
+        if (projection.config.enabled) {
           start(projection)
         } else {
           projection.reason = ''
-          projection.broken = !compiles(projection)
+          projection.hasCompileError = !compiles(projection)
         }
       }),
     enable: (name) =>
       withProjection(name, (projection) => {
-        if (projection.kept.enabled && projection.running) {
+        if (projection.config.enabled && projection.running) {
           return
         }
         updateConfig(projection, { enabled: true })
@@ -119,7 +126,7 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
       }),
     disable: (name, status) =>
       withProjection(name, (projection) => {
-        if (projection.kept.enabled) {
+        if (projection.config.enabled) {
           updateConfig(projection, { enabled: false })
         }
         stop(projection)
@@ -129,8 +136,8 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
       withProjection(name, (projection) => {
         stop(projection)
         projection.progress = createInitialProgress()
-        updateConfig(projection, { epoch: projection.kept.version + 1 })
-        if (projection.kept.enabled) {
+        updateConfig(projection, { epoch: projection.config.version + 1 })
+        if (projection.config.enabled) {
           start(projection)
         } else {
           projection.status = 'Stopped'
@@ -150,11 +157,11 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
         progress: { ...progress, partitions: new Map(progress.partitions) },
       }))
       return () => {
-        for (const { name, kept, progress } of snapshots) {
+        for (const { name, config, progress } of snapshots) {
           const projection = projections.get(name)!
           stop(projection)
-          Object.assign(projection, { kept, progress })
-          if (kept.enabled) {
+          Object.assign(projection, { config, progress })
+          if (config.enabled) {
             start(projection)
           }
         }
@@ -178,7 +185,7 @@ const formatFaultReason = (name: string, error: unknown): string => {
   return [
     `The ${name} projection failed to process an event.`,
     handler,
-    `Event Position: ${error.place}`,
+    `Event Position: ${error.position}`,
     '',
     'Message:',
     '',

@@ -14,16 +14,16 @@ export interface ProjectionProgress {
   readonly partitions: Map<string, PartitionState>
   /** The log index of the next record to process. */
   next: number
-  place: string
+  position: string
   handled: number
 }
 
-export const createInitialProgress = (): ProjectionProgress => ({ partitions: new Map(), next: 0, place: '', handled: 0 })
+export const createInitialProgress = (): ProjectionProgress => ({ partitions: new Map(), next: 0, position: '', handled: 0 })
 
 /** A running projection. It feeds events from the log to the engine and appends the events that the engine emits. */
 export interface RunningProjection {
   /** The position to report before any event has been processed. */
-  readonly beginning: string
+  readonly initialPosition: string
   /**
    * Processes one batch, and returns whether more records remain.
    * @throws Error if the projection faults
@@ -68,7 +68,7 @@ export const startProjection = (
   const { query } = processor
 
   return {
-    beginning: query.source.kind === 'categories' ? `$ce-${query.source.names[0]}: -1` : 'C:0/P:-1',
+    initialPosition: query.source.kind === 'categories' ? `$ce-${query.source.names[0]}: -1` : 'C:0/P:-1',
     step: () => {
       // Process one event at a time, so that after a failure it is clear which events were persisted.
       for (let processedCount = 0; progress.next < log.records.length && processedCount < batchSize; progress.next += 1) {
@@ -79,7 +79,7 @@ export const startProjection = (
         try {
           processor.process([currentInput.event])
         } catch (error) {
-          throw new ProjectionFaultAtPosition(currentInput.place, error)
+          throw new ProjectionFaultAtPosition(currentInput.position, error)
         }
         processedCount += 1
         // As on the server, events without a handler do not count toward the reported progress.
@@ -87,7 +87,7 @@ export const startProjection = (
           continue
         }
         progress.handled += 1
-        progress.place = currentInput.place
+        progress.position = currentInput.position
       }
       return progress.next < log.records.length
     },
@@ -96,9 +96,9 @@ export const startProjection = (
 
 /** A projection fault, with the position at which it occurred. */
 export class ProjectionFaultAtPosition extends Error {
-  constructor(place: string, cause: unknown) {
+  constructor(position: string, cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause))
-    this.place = place
+    this.position = position
   }
-  readonly place: string
+  readonly position: string
 }

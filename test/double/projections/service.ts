@@ -3,7 +3,7 @@ import type { StatisticsReq, StatisticsResp } from '@eventstore/db-client/genera
 import type { IProjectionsServer } from '@eventstore/db-client/generated/projections_grpc_pb.js'
 import struct from 'google-protobuf/google/protobuf/struct_pb.js'
 import type { ServerNode } from '../services/node.js'
-import { handleCall, toGrpcFailure, leaderOf } from '../services/node.js'
+import { handleCall, toGrpcFailure, findLeader } from '../services/node.js'
 import { failures } from '../wire/failures.js'
 import { projections, shared } from '../wire/generated.js'
 import { toDetails } from './details.js'
@@ -48,7 +48,7 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
     createResponse: (projection: ManagedProjection) => Response,
   ) => {
     const projection = manager.all.get(name)
-    if (projection?.broken || !isLeader(node)) {
+    if (projection?.hasCompileError || !isLeader(node)) {
       return
     }
     void handleCall(node, call, 'projections', callback, () => {
@@ -125,7 +125,7 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
   }
 }
 
-const isLeader = (node: ServerNode): boolean => leaderOf(node)?.isSelf ?? false
+const isLeader = (node: ServerNode): boolean => findLeader(node)?.isSelf ?? false
 
 const sendStatistics = async (
   node: ServerNode,
@@ -156,7 +156,7 @@ const sendStatistics = async (
         throw createRejectionFailure('Statistics', 'NotFound')
       }
       // A single projection that does not compile makes the whole listing fail.
-      if (matchingProjections.some(({ broken }) => broken)) {
+      if (matchingProjections.some(({ hasCompileError }) => hasCompileError)) {
         throw failures.unknown('Exception was thrown by handler.')
       }
       return matchingProjections.toSorted((a, b) => Number(isSystemProjection(b.name)) - Number(isSystemProjection(a.name)))

@@ -8,9 +8,9 @@ import type { LogRecord } from '../log/record.js'
 export interface ProjectionInput {
   readonly event: RecordedEvent
   /** For example, `$ce-room: 12` for a category or `C:1200/P:1200` for the whole log. */
-  readonly place: string
+  readonly position: string
   /** The position metadata for events emitted in response to this one: either `$s`, or `$c` and `$p`. */
-  readonly mark: JsonObject
+  readonly positionMetadata: JsonObject
 }
 
 /** Converts a log record to a projection's input. Returns undefined if the record is not JSON or is outside the projection's source. */
@@ -31,13 +31,17 @@ export const toProjectionInput = (log: InMemoryLog, source: QuerySource, record:
   return event && createInput(event, `${stream}: ${revision}`, { $s: { [stream]: revision } })
 }
 
-const createInput = (record: LogRecord, place: string, mark: JsonObject): ProjectionInput | undefined => {
+const createInput = (record: LogRecord, sourcePosition: string, positionMetadata: JsonObject): ProjectionInput | undefined => {
   const data = parseJson(record.data)
   if (!record.isJson || data === undefined) {
     return undefined
   }
   const { id, type, stream, revision, position } = record
-  return { event: { id, type, stream, revision, position, data, metadata: parseJson(record.metadata) ?? {} }, place, mark }
+  return {
+    event: { id, type, stream, revision, position, data, metadata: parseJson(record.metadata) ?? {} },
+    position: sourcePosition,
+    positionMetadata,
+  }
 }
 
 const parseJson = (bytes: Uint8Array): JsonObject | undefined => {

@@ -9,17 +9,18 @@ export const isSystemProjection = (name: string): boolean => systemProjectionNam
  * Returns the system projections, which can be listed, enabled, and disabled. Only `$by_category` produces output, which
  * `log/by-category.ts` writes while that projection is running.
  */
-export const systemProjections = (isRunning: boolean): ManagedProjection[] =>
+export const createSystemProjections = (isRunning: boolean): ManagedProjection[] =>
   systemProjectionNames.map((name, id) => ({
     name,
     id: id + 1,
-    kept: { query: '', emitEnabled: true, enabled: isRunning, deleted: false, epoch: -1, version: 0 },
+    config: { query: '', emitEnabled: true, enabled: isRunning, deleted: false, epoch: -1, version: 0 },
     progress: createInitialProgress(),
     status: isRunning ? 'Running' : 'Stopped',
     reason: '',
     running: undefined,
-    ranAs: 0,
-    broken: false,
+    lastRunVersion: 0,
+    hasCompileError: false,
   }))
 
-export const runsByCategory = (manager: ProjectionManager | undefined): boolean => manager?.all.get('$by_category')?.status === 'Running'
+export const isByCategoryRunning = (manager: ProjectionManager | undefined): boolean =>
+  manager?.all.get('$by_category')?.status === 'Running'

@@ -1,6 +1,6 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { InMemoryLog } from '../log/log.js'
-import { isMetastream, originalOf, type StreamMetadata } from '../log/stream-metadata.js'
+import { isMetastream, toOriginalStreamName, type StreamMetadata } from '../log/stream-metadata.js'
 import { failures } from '../wire/failures.js'
 
 export interface User {
@@ -70,11 +70,11 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
         return
       }
       const isMetadataStream = isMetastream(stream)
-      const acl = log.metadata(isMetadataStream ? originalOf(stream) : stream).acl ?? {}
+      const acl = log.metadata(isMetadataStream ? toOriginalStreamName(stream) : stream).acl ?? {}
       const permission = isMetadataStream && right !== '$d' ? right.replace('$', '$m') : right
       const allowedRoles =
         acl[permission] ??
-        getDefaultAcl(log, isMetadataStream ? originalOf(stream) : stream)?.[permission] ??
+        getDefaultAcl(log, isMetadataStream ? toOriginalStreamName(stream) : stream)?.[permission] ??
         (stream.startsWith('$') ? adminRole : allUsersRole)
       if (![allowedRoles].flat().some((role) => roles.includes(role))) {
         throw failures.accessDenied()

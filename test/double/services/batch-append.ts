@@ -6,7 +6,7 @@ import { batchResponses } from '../wire/batch-responses.js'
 import { isFailure } from '../wire/failures.js'
 import { toIdentifier } from '../wire/to-wire.js'
 import type { ServerNode } from './node.js'
-import { applyFaultAfter, applyFaultBefore, checkLeader, toGrpcFailure, leaderOf } from './node.js'
+import { applyFaultAfter, applyFaultBefore, checkLeader, toGrpcFailure, findLeader } from './node.js'
 
 type Call = ServerDuplexStream<BatchAppendReq, BatchAppendResp>
 
@@ -69,7 +69,7 @@ const write = async (
   }
   const fault = node.faults.take('append')
   try {
-    if (!leaderOf(node)) {
+    if (!findLeader(node)) {
       return respond(batchResponses.notReady())
     }
     checkLeader(node, call)
@@ -81,7 +81,7 @@ const write = async (
       return respond(batchResponses.tooLarge())
     }
     if (getDeadline(options) <= Date.now()) {
-      return respond(batchResponses.late())
+      return respond(batchResponses.timeout())
     }
     const expected = parseExpectedState(options, options.hasStreamPosition() ? options.getStreamPosition() : undefined)
     if (!canWrite(node, call, stream)) {
@@ -89,7 +89,7 @@ const write = async (
     }
     const result = node.log.append(stream, events, expected)
     await applyFaultAfter(node, call, fault)
-    respond(batchResponses.of(stream, expected, result))
+    respond(batchResponses.fromResult(stream, expected, result))
   } catch (error) {
     // As on the server, an error that is not specific to one append ends the whole call, including all pending appends.
     const failure = toGrpcFailure(error)

@@ -52,5 +52,5 @@ export const gossipService = (node: ServerNode): GossipImplementation => ({
     }),
 })
 
-export const pathsOf = (...services: readonly object[]): string[] =>
+export const listMethodPaths = (...services: readonly object[]): string[] =>
   services.flatMap((service) => Object.values(service).map(({ path }: { path: string }) => path))

@@ -32,7 +32,7 @@ export const streamLiveEvents = async (
       return
     }
     isSending = true
-    while (backlog.length > 0 && !writer.gone) {
+    while (backlog.length > 0 && !writer.isDisconnected) {
       await writer.send(backlog.shift()!)
     }
     isSending = false
@@ -55,7 +55,7 @@ export const streamLiveEvents = async (
   const unsubscribe = node.log.onCommit(enqueueNewRecords)
   node.live.add(drop)
   writer.signal.addEventListener('abort', onDisconnect)
-  if (writer.gone) {
+  if (writer.isDisconnected) {
     onDisconnect()
   }
   enqueueNewRecords()

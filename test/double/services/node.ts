@@ -17,11 +17,11 @@ export interface ServerNode {
   /** One function for each open live subscription, which ends that subscription. */
   readonly live: Set<(failure: Failure) => void>
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
-  looked: number
+  scannedRecordCount: number
   /** The number of reads of single streams, by category. */
   readonly streamReads: Map<string | undefined, number>
   /** Destroys the connection to a client. */
-  cut(peer: string): void
+  destroyConnection(peer: string): void
 }
 
 export interface ClusterMember {
@@ -43,16 +43,17 @@ export interface GrpcCall {
 class Cut extends Error {}
 
 /** Returns the leader, or undefined during an election. */
-export const leaderOf = (node: ServerNode): ClusterMember | undefined => node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
+export const findLeader = (node: ServerNode): ClusterMember | undefined =>
+  node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
 
 const createNotLeaderFailure = (node: ServerNode): Failure => {
-  const { host, port } = leaderOf(node) ?? node.members()[0]!
+  const { host, port } = findLeader(node) ?? node.members()[0]!
   return failures.notLeader(host, port)
 }
 
 /** @throws Failure if the cluster has no leader, or if the call requires the leader and this member is a follower */
 export const checkLeader = (node: ServerNode, call: GrpcCall): void => {
-  const leader = leaderOf(node)
+  const leader = findLeader(node)
   if (!leader) {
     throw failures.unavailable()
   }
@@ -62,7 +63,7 @@ export const checkLeader = (node: ServerNode, call: GrpcCall): void => {
 }
 
 const destroyConnection = (node: ServerNode, call: GrpcCall): Cut => {
-  node.cut(call.getPeer())
+  node.destroyConnection(call.getPeer())
   return new Cut()
 }
 

@@ -1,5 +1,5 @@
 import { setImmediate as breathe } from 'node:timers/promises'
-import { categoryOf } from '../log/by-category.js'
+import { getCategory } from '../log/by-category.js'
 import type { LogRecord } from '../log/record.js'
 import { indexAt, resolveLink, viewStream } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
@@ -29,7 +29,7 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
       await readStream(node, writer, request, request.stream)
     }
     await applyFaultAfter(node, call, fault)
-    if (!writer.gone) {
+    if (!writer.isDisconnected) {
       call.end()
     }
   } catch (error) {
@@ -41,7 +41,7 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
 }
 
 const readStream = async (node: ServerNode, writer: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
-  node.streamReads.set(categoryOf(stream), (node.streamReads.get(categoryOf(stream)) ?? 0) + 1)
+  node.streamReads.set(getCategory(stream), (node.streamReads.get(getCategory(stream)) ?? 0) + 1)
   const { backwards, from, limit } = request
   const step = backwards ? -1 : 1
   if (limit === 0 || (from === 'end' && !backwards)) {
@@ -50,7 +50,7 @@ const readStream = async (node: ServerNode, writer: ResponseWriter, request: Rea
   let nextRevision = from === 'start' ? 0 : from === 'end' ? Number.MAX_SAFE_INTEGER : Number(from)
   let remaining = limit
   // Read one page at a time, as the server does, so that events written during the read are included.
-  while (remaining > 0 && !writer.gone) {
+  while (remaining > 0 && !writer.isDisconnected) {
     const view = viewStream(node.log, stream)
     if (view.kind === 'deleted') {
       throw failures.streamDeleted(stream)
@@ -60,7 +60,7 @@ const readStream = async (node: ServerNode, writer: ResponseWriter, request: Rea
     }
     nextRevision = backwards ? Math.min(nextRevision, view.head) : Math.max(nextRevision, view.first)
     for (let sentCount = 0; sentCount < readPageSize && remaining > 0; sentCount += 1, remaining -= 1, nextRevision += step) {
-      if (nextRevision < view.first || nextRevision > view.head || writer.gone) {
+      if (nextRevision < view.first || nextRevision > view.head || writer.isDisconnected) {
         return
       }
       await sendRecord(node, writer, request, view.records[nextRevision]!)
@@ -76,12 +76,12 @@ const readAll = async (node: ServerNode, writer: ResponseWriter, request: ReadRe
   const start = from === 'start' ? 0 : from === 'end' ? records.length : indexAt(records, from)
   let nextIndex = backwards ? start - 1 : start
   let remaining = limit
-  for (let scannedCount = 1; remaining > 0 && !writer.gone; scannedCount += 1, nextIndex += step) {
+  for (let scannedCount = 1; remaining > 0 && !writer.isDisconnected; scannedCount += 1, nextIndex += step) {
     const record = records[nextIndex]
     if (!record) {
       return
     }
-    node.looked += 1
+    node.scannedRecordCount += 1
     if (!record.isScavenged && (!filter || filter.matches(record))) {
       await sendRecord(node, writer, request, record)
       remaining -= 1

@@ -11,7 +11,7 @@ export type ReadCall = ServerWritableStream<ReadReq, ReadResp>
 /** Sends responses to one reader, with backpressure. */
 export interface ResponseWriter {
   /** True once the reader has disconnected. */
-  readonly gone: boolean
+  readonly isDisconnected: boolean
   /** Aborts when the reader disconnects. */
   readonly signal: AbortSignal
   /** Resolves when the reader can accept more responses. */
@@ -36,7 +36,7 @@ export const createResponseWriter = (node: ServerNode, call: ReadCall, fault: Fa
     eventCount += 1
   }
   return {
-    get gone() {
+    get isDisconnected() {
       return disconnection.signal.aborted
     },
     signal: disconnection.signal,

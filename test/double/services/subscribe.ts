@@ -37,7 +37,7 @@ const subscribeToAll = async (
   let nextIndex = from === 'start' ? 0 : from === 'end' ? endIndex : indexAt(records, from) + 1
   let scannedCount = 0
   const toResponse = (record: LogRecord) => toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record })
-  while (nextIndex < records.length && !writer.gone) {
+  while (nextIndex < records.length && !writer.isDisconnected) {
     let lastPosition = records[nextIndex]!.position
     let sentCount = 0
     for (
@@ -101,7 +101,7 @@ const catchUp = async (
   send: (record: LogRecord) => Promise<void>,
 ): Promise<{ readonly next: number; readonly index: number }> => {
   let next = typeof from === 'bigint' ? Number(from) + 1 : 0
-  while (!writer.gone) {
+  while (!writer.isDisconnected) {
     const view = viewStream(node.log, stream)
     if (view.kind === 'deleted') {
       throw failures.streamDeleted(stream)

@@ -58,7 +58,7 @@ const createSuccessResponse = (revision: number, position: bigint): BatchAppendR
 
 /** Builds the responses for individual appends within a batch call. */
 export const batchResponses = {
-  of: (stream: string, expected: ExpectedStreamState, result: LogAppendResult): BatchAppendResp => {
+  fromResult: (stream: string, expected: ExpectedStreamState, result: LogAppendResult): BatchAppendResp => {
     if (result.kind === 'wrong') {
       return createWrongVersionResponse(expected, result.actual)
     }
@@ -80,7 +80,7 @@ export const batchResponses = {
     return createErrorResponse(3, 'BadRequest', details)
   },
   denied: (): BatchAppendResp => createErrorResponse(7, 'AccessDenied', new shared.AccessDenied()),
-  late: (): BatchAppendResp => createErrorResponse(4, 'Timeout', new shared.Timeout()),
+  timeout: (): BatchAppendResp => createErrorResponse(4, 'Timeout', new shared.Timeout()),
   /** A batch call reports this per append and stays open, whereas other calls end with gRPC status 14. */
   notReady: (): BatchAppendResp => {
     const details = new any.Any()

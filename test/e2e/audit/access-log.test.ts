@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { writeKeysFile } from '../../support/keys-file.js'
-import { stepsIn } from '../../support/steps.js'
-import { engineUnderTest, realServer } from '../../support/test-store.js'
+import { createRoomSteps } from '../../support/room-steps.js'
+import { engineUnderTest, realServerUrl } from '../../support/test-store.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const stream = 'auditAccess'
@@ -17,10 +17,10 @@ interface AccessItem {
 
 describe('the access log', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -241,7 +241,7 @@ describe('the access log', () => {
   })
 
   it('does not log metrics scrapes, even when they require a scope', async () => {
-    const file = await writeKeysFile(world.folder, {
+    const file = await writeKeysFile(world.directory, {
       scraper: ['admin'],
       [world.secret]: ['rooms:read', 'rooms:command', 'audit:read', 'admin'],
     })
@@ -255,11 +255,11 @@ describe('the access log', () => {
 })
 
 // The tests cannot make a real server unavailable.
-if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
+if (realServerUrl === undefined || engineUnderTest !== 'eventstoredb') {
   describe('the service, while the store rejects writes', () => {
     it('responds to admin requests with 503 until the store recovers, and does not call the vendor or return data', async () => {
       const world = await createWorld()
-      const steps = stepsIn(world)
+      const steps = createRoomSteps(world)
       try {
         await steps.create('not-looked-into').set('Prefer', 'wait=10').expect(200)
         const countVendorReads = async () => {

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Anomaly } from '#room'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const path = '/v1/audit/anomalies'
 
 describe('the anomalies endpoint', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const start = Date.now() - 300_000
   const iso = (ms: number): string => new Date(start + ms).toISOString()
 
@@ -66,9 +66,9 @@ describe('the anomalies endpoint', () => {
 
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '300' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     // The vendor does not know the rooms that exist only in these callbacks. Its view of them is irrelevant to this test.
-    await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
+    await steps.setFaults({ failWith: 100001, commands: ['get_room_info'] })
     await createRoom('odd-gap', 0)
     await changeOwner('odd-gap', 1000, ['anna', 'ben'])
     await changeOwner('odd-gap', 3000, ['carla', 'dora'], 'mallory')
@@ -78,13 +78,13 @@ describe('the anomalies endpoint', () => {
     await createRoom('odd-none', 0)
     await renameRoom('odd-none', 1000)
     await createRoom('odd-time', 3_900_000)
-    await steps.faults({ drop: 1 })
+    await steps.setFaults({ drop: 1 })
     await steps.create('odd-unconfirmed').expect(202)
     await eventually(
       async () => (await world.api('get', '/v1/operations?roomId=odd-unconfirmed')).body.items[0],
       ({ status }) => status === 'confirmed',
     )
-    await steps.faults()
+    await steps.setFaults()
   })
   afterAll(() => world.close())
 

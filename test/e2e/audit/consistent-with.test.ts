@@ -1,20 +1,20 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { auditStepsIn } from '../../support/audit-steps.js'
-import { stepsIn } from '../../support/steps.js'
+import { createAuditSteps } from '../../support/audit-steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('verifying a filtered export against an older checkpoint', () => {
   let world: World
-  let audit: ReturnType<typeof auditStepsIn>
+  let audit: ReturnType<typeof createAuditSteps>
   let olderCheckpoint: { note: string; size: number }
   beforeAll(async () => {
     world = await createWorld()
-    audit = auditStepsIn(world)
-    await stepsIn(world).create('consistent').set('Prefer', 'wait=10').expect(200)
+    audit = createAuditSteps(world)
+    await createRoomSteps(world).create('consistent').set('Prefer', 'wait=10').expect(200)
     olderCheckpoint = await audit.signCheckpoint()
-    await stepsIn(world).giveTo('consistent', 'ben').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).changeOwner('consistent', 'ben').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())
 
@@ -33,7 +33,7 @@ describe('verifying a filtered export against an older checkpoint', () => {
 
   it('fails if the consistency proof was altered', async () => {
     await audit.verify(`roomId=consistent&consistentWith=${olderCheckpoint.size}`, olderCheckpoint)
-    const file = join(world.folder, 'export.ndjson')
+    const file = join(world.directory, 'export.ndjson')
     await writeFile(file, (await readFile(file, 'utf8')).replace(/"proof":\["[^"]+"/, `"proof":["${Buffer.alloc(32).toString('base64')}"`))
 
     const { code, stdout } = await audit.run(['verify', file, '--key', 'public.pem', '--checkpoint', 'older.txt'])

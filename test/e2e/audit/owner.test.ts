@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const minutes = (count: number): number => count * 60_000
 
 describe('the owner lookup', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   /** The time of the first callback. All later callbacks are also in the past. */
   const start = Date.now() - minutes(600)
   const at = (ms: number): string => new Date(start + ms).toISOString()
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -59,18 +59,18 @@ describe('the owner lookup', () => {
 
   it('marks the list of possible owners as incomplete when two consecutive owner changes were lost', async () => {
     await steps.create('lost-two', { owner: 'ben' }).set('Prefer', 'wait=10').expect(200)
-    await steps.faults({ drop: 1 })
-    await steps.act('transferOwner', 'lost-two', { account: 'ben', newOwner: 'mia' })
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'lost-two', { account: 'ben', newOwner: 'mia' })
     const betweenChanges = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
-    await steps.act('transferOwner', 'lost-two', { account: 'mia', newOwner: 'noah' })
-    await steps.faults()
+    await steps.actAtVendor('transferOwner', 'lost-two', { account: 'mia', newOwner: 'noah' })
+    await steps.setFaults()
     await steps.reconcile('lost-two').expect(200)
     const ownership = await getOwner('lost-two', betweenChanges)
     expect(ownership).toMatchObject({ owner: null, candidates: ['ben', 'noah'], since: null, until: null })
     expect(ownership.sentence).toContain('is unknown: it was ben or noah, or somebody in between whom nobody reported.')
     expect(ownership.sinceWithin.after < betweenChanges && betweenChanges < ownership.sinceWithin.by).toBe(true)
-    expect(await steps.owners('lost-two')).toMatchObject({
+    expect(await steps.getOwners('lost-two')).toMatchObject({
       continuous: false,
       gaps: [{ expected: 'ben', found: 'noah' }],
       items: [{ to: 'ben' }, { from: null, to: 'noah', link: 'gap' }],

@@ -88,8 +88,8 @@ describe('a service that forwards before-hooks to a backend', () => {
   })
 
   it('responds with 502 when the target is down', async () => {
-    await firstBackend.refuse()
-    const response = await Promise.resolve(world.callback(buildGiftCallback('down'))).finally(firstBackend.listenAgain)
+    await firstBackend.stopListening()
+    const response = await Promise.resolve(world.callback(buildGiftCallback('down'))).finally(firstBackend.resumeListening)
     expect(response.body).toMatchObject({ status: 502, type: '/problems/forward-target-unreachable' })
   })
 

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, type World } from '../../support/world.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 
 const hour = 3_600_000
 
 describe('the ledger, given an implausible vendor timestamp', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -26,7 +26,7 @@ describe('the ledger, given an implausible vendor timestamp', () => {
   const destroyRoom = (RoomId: string, time: unknown) => sendCallback('DestroyRoom', time, { RoomId, EventType: 'DestroyByUser' })
   const waitForClockTick = () => new Promise((resolve) => setTimeout(resolve, 5))
   const getFacts = async (roomId: string) =>
-    (await steps.history(roomId)) as { type: string; timeSource: string; claimedAt?: string; life: number }[]
+    (await steps.getHistory(roomId)) as { type: string; timeSource: string; claimedAt?: string; life: number }[]
 
   it('lets a real owner change override a change dated an hour in the future, and retains the reported timestamp', async () => {
     const now = Date.now()
@@ -34,8 +34,8 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     await changeOwner('times-ahead', now + hour, 'anna', 'ben')
     await waitForClockTick()
     await changeOwner('times-ahead', Date.now(), 'ben', 'carla')
-    expect((await steps.room('times-ahead')).owner).toBe('carla')
-    expect(await steps.owners('times-ahead')).toMatchObject({ continuous: true })
+    expect((await steps.getRoom('times-ahead')).owner).toBe('carla')
+    expect(await steps.getOwners('times-ahead')).toMatchObject({ continuous: true })
     const [, futureDatedFact] = await getFacts('times-ahead')
     expect(futureDatedFact).toMatchObject({ timeSource: 'received', claimedAt: new Date(now + hour).toISOString() })
   })
@@ -43,7 +43,7 @@ describe('the ledger, given an implausible vendor timestamp', () => {
   it.each([
     ['an hour ahead', hour],
     ['the year 9999', Date.UTC(9999, 11, 31) - Date.now()],
-    ['only just believed', 55_000],
+    ['55 seconds ahead', 55_000],
   ])(
     'corrects an incorrect future-dated event in one reconciliation check, and stores nothing in later checks (%s)',
     async (name, offsetMs) => {
@@ -51,14 +51,14 @@ describe('the ledger, given an implausible vendor timestamp', () => {
       await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
       await changeOwner(roomId, Date.now() + offsetMs, 'anna', 'eve')
       await renameRoom(roomId, Date.now() + offsetMs, 'Wrong')
-      expect((await steps.room(roomId)).owner).toBe('eve')
+      expect((await steps.getRoom(roomId)).owner).toBe('eve')
       await steps.reconcile(roomId).expect(200)
-      expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
-      const { revision } = await steps.room(roomId)
+      expect(await steps.getRoom(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
+      const { revision } = await steps.getRoom(roomId)
       for (let i = 0; i < 3; i += 1) {
         await steps.reconcile(roomId).expect(200)
       }
-      expect((await steps.room(roomId)).revision).toBe(revision)
+      expect((await steps.getRoom(roomId)).revision).toBe(revision)
     },
   )
 
@@ -67,9 +67,9 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
     await changeOwner(roomId, Date.now() + 50_000, 'anna', 'eve')
     await steps.reconcile(roomId).expect(200)
-    await steps.act('transferOwner', roomId, { newOwner: 'ben' })
+    await steps.actAtVendor('transferOwner', roomId, { newOwner: 'ben' })
     await world.sandbox.idle()
-    await expect.poll(async () => (await steps.room(roomId)).owner).toBe('ben')
+    await expect.poll(async () => (await steps.getRoom(roomId)).owner).toBe('ben')
   })
 
   it('shows a room as active when it is re-created after a destroy event dated eight hours ahead', async () => {
@@ -77,7 +77,7 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     await destroyRoom('times-anew', Date.now() + 8 * hour)
     await waitForClockTick()
     await createRoom('times-anew', Date.now(), 'ben')
-    expect(await steps.room('times-anew')).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
+    expect(await steps.getRoom('times-anew')).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
   })
 
   it.each([
@@ -90,7 +90,7 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     const roomId = `times-life ${name}`
     await createRoom(roomId, Date.now() - 60_000)
     await changeOwner(roomId, getTime(), 'anna', 'ben')
-    expect(await steps.room(roomId)).toMatchObject({ life: 1, owner: 'ben' })
+    expect(await steps.getRoom(roomId)).toMatchObject({ life: 1, owner: 'ben' })
     expect(await getFacts(roomId)).toMatchObject([{ life: 1 }, { life: 1, timeSource }])
   })
 
@@ -98,6 +98,6 @@ describe('the ledger, given an implausible vendor timestamp', () => {
     await createRoom('times-create', Date.now() + hour)
     await waitForClockTick()
     await changeOwner('times-create', Date.now(), 'anna', 'ben')
-    expect(await steps.room('times-create')).toMatchObject({ life: 1, owner: 'ben', origin: 'created' })
+    expect(await steps.getRoom('times-create')).toMatchObject({ life: 1, owner: 'ben', origin: 'created' })
   })
 })

@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { engineUnderTest } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('a repeated callback', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const uniqueRoomId = (name: string): string => `${world.startedAt}-${name}`
   const readStoredEvents = async (roomId: string, type: string) =>
     (await world.store.events(`room-${roomId}`)).filter((event) => event.type === type)
 
   beforeAll(async () => {
     world = await createWorld({ LIVE_CALLBACK_KEEP: 'Live.CallbackAfterMemberStateChanged' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -59,7 +59,7 @@ describe('a repeated callback', () => {
     await world.restart()
     await send(...callbacks.toReversed(), destroyCallback, recreateCallback)
     expect(await countFacts()).toBe(callbacks.length + 2)
-    const { life, owner, info } = await steps.room(roomId)
+    const { life, owner, info } = await steps.getRoom(roomId)
     expect({ life, owner, name: info.roomName }).toEqual({ life: 2, owner: 'dora', name: 'Second' })
   })
 

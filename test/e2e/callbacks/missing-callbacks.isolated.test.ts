@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the detection of missing callbacks', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '500', RECONCILE_RATE: '0' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     for (const roomId of ['heard', 'unheard', 'gone', 'late']) {
       await steps.prepare('change-owner', roomId)
     }
@@ -28,14 +28,14 @@ describe('the detection of missing callbacks', () => {
 
   it('does not warn about changes for which the vendor never sends callbacks', async () => {
     const { body } = await steps.update('heard', { notice: 'Hello' })
-    expect(await steps.ended(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
+    expect(await steps.waitForOutcome(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
     expect(await readIndicators()).toEqual(['0', false, 'connected'])
   })
 
   it('stops counting a change as unreported once its late callback arrives', async () => {
-    await steps.faults({ drop: 1 })
-    const { updatedAt } = await steps.room('late')
-    await steps.act('dissolve', 'late')
+    await steps.setFaults({ drop: 1 })
+    const { updatedAt } = await steps.getRoom('late')
+    await steps.actAtVendor('dissolve', 'late')
     await steps.reconcile('late').expect(200)
     await waitForIndicators('1', true, 'callbacks-missing')
     const lateCallback = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'late', EventTime: Date.parse(updatedAt) + 1 }
@@ -44,13 +44,17 @@ describe('the detection of missing callbacks', () => {
   })
 
   it('reports the number of unreported changes, even across a restart, until callbacks resume', async () => {
-    await steps.faults({ drop: 1 })
-    const responses = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
+    await steps.setFaults({ drop: 1 })
+    const responses = [
+      await steps.create('made'),
+      await steps.changeOwner('heard', 'ben'),
+      await steps.update('heard', { roomName: 'Second' }),
+    ]
     for (const { body } of responses) {
-      await steps.ended(body.operationId)
+      await steps.waitForOutcome(body.operationId)
     }
-    await steps.act('transferOwner', 'unheard', { newOwner: 'mia' })
-    await steps.act('dissolve', 'gone')
+    await steps.actAtVendor('transferOwner', 'unheard', { newOwner: 'mia' })
+    await steps.actAtVendor('dissolve', 'gone')
     for (const roomId of ['unheard', 'gone']) {
       await steps.reconcile(roomId).expect(200)
     }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** Different ways to serialize the same content. */
@@ -23,14 +23,14 @@ const reverseKeys = (value: unknown): unknown =>
 
 describe('a repeated callback that is serialized differently', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const uniqueRoomId = (name: string): string => `${world.startedAt}-${name}`
   const readEventTypes = async (roomId: string) => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
   const send = (text: string, command: string) => world.callback(text, { command }).expect(200)
 
   beforeAll(async () => {
     world = await createWorld({ LIVE_CALLBACK_KEEP: 'Live.CallbackAfterMemberStateChanged' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -58,8 +58,8 @@ describe('a repeated callback that is serialized differently', () => {
       await send(reserialize(text), command)
     }
     expect(await readEventTypes(RoomId)).toEqual(['RoomCreated', 'OwnerChanged', 'RoomMetadataSet', 'RoomDestroyed'])
-    expect(await steps.owners(RoomId)).toMatchObject({ continuous: true, gaps: [] })
-    expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
+    expect(await steps.getOwners(RoomId)).toMatchObject({ continuous: true, gaps: [] })
+    expect(await steps.getRoom(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
   })
 
   it('is ignored even if its timestamp was too far in the future at first but has since become plausible', async () => {

@@ -1,17 +1,17 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { adminAccount, createWorld, type World } from '../../support/world.js'
 
 describe('the handling of room creation options', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const uniqueId = (name: string): string => `${world.startedAt}-${name}`
 
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
-  afterEach(() => steps.faults())
+  afterEach(() => steps.setFaults())
   afterAll(() => world.close())
 
   it.each([true, false])('sends the options to the vendor and confirms the operation (flags: %s)', async (flag) => {
@@ -22,8 +22,8 @@ describe('the handling of room creation options', () => {
 
     expect(body.parameters).toMatchObject(options)
     expect(body.confirmation).toMatchObject({ source: 'callback', unverified: ['isUnlimitedRoomEnabled', 'isCloudRecordEnabled'] })
-    expect((await steps.truth(roomId)).info).toMatchObject(options)
-    expect((await steps.room(roomId)).info.maxSeatCount).toBe(6)
+    expect((await steps.getVendorRoom(roomId)).info).toMatchObject(options)
+    expect((await steps.getRoom(roomId)).info.maxSeatCount).toBe(6)
   })
 
   it("does not add default values to the operation's stored parameters", async () => {
@@ -33,7 +33,7 @@ describe('the handling of room creation options', () => {
 
     expect(body.parameters).toEqual({ seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First' })
     expect(body.confirmation).not.toHaveProperty('unverified')
-    const { info } = await steps.truth(roomId)
+    const { info } = await steps.getVendorRoom(roomId)
     expect(info.isUnlimitedRoomEnabled).toBe(true)
     expect(info).not.toHaveProperty('isCloudRecordEnabled')
   })
@@ -47,14 +47,14 @@ describe('the handling of room creation options', () => {
 
   it('confirms room creation when the video template overrides maxSeatCount', async () => {
     const roomId = uniqueId('video')
-    await steps.faults({ callbacks: { drop: 1 } })
+    await steps.setFaults({ callbacks: { drop: 1 } })
     const { body } = await steps.create(roomId, { seatTemplate: 'VideoDynamicGrid9Seats', maxSeatCount: 4 }).expect(202)
 
     const RoomInfo = { RoomId: roomId, Owner_Account: 'anna', RoomName: 'First', MaxSeatCount: 9 }
     const callback = { CallbackCommand: 'Live.CallbackAfterCreateRoom', Operator_Account: adminAccount, RoomInfo, EventTime: Date.now() }
     await world.callback(callback, { query: { OptPlatform: 'RESTAPI' } }).expect(200)
 
-    expect((await steps.ended(body.operationId)).confirmation).toMatchObject({ source: 'callback', unverified: ['maxSeatCount'] })
+    expect((await steps.waitForOutcome(body.operationId)).confirmation).toMatchObject({ source: 'callback', unverified: ['maxSeatCount'] })
   })
 
   it.each([

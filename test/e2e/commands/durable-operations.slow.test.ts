@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
-import { commandKinds, stepsIn, vendorApi } from '../../support/steps.js'
+import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const requestTypes = {
@@ -22,7 +22,7 @@ const parseApiName = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? pa
 describe('the service, while running an operation', () => {
   let world: World
   let relay: Relay
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   let interceptCall: (api: string) => Promise<(() => Promise<unknown>) | undefined>
   const readEventTypes = async (roomId: string): Promise<string[]> => (await world.store.events(`room-${roomId}`)).map(({ type }) => type)
   const countCalls = (api: string, roomId: string): number =>
@@ -35,11 +35,11 @@ describe('the service, while running an operation', () => {
       (path) => interceptCall(parseApiName(path)),
     )
     world = await createWorld({ LIVE_BASE_URL: relay.url, CONFIRMATION_TIMEOUT_MS: '300', LIVE_TIMEOUT_MS: '2000' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterEach(async () => {
     interceptCall = async () => undefined
-    await steps.faults()
+    await steps.setFaults()
   })
   afterAll(async () => {
     await world.close()
@@ -51,12 +51,12 @@ describe('the service, while running an operation', () => {
     await steps.prepare(kind, roomId)
     let typesAtCall: string[] = []
     interceptCall = async (api) => {
-      if (api === vendorApi[kind]) {
+      if (api === vendorApiByCommand[kind]) {
         typesAtCall = await readEventTypes(roomId)
       }
       return undefined
     }
-    const response = await steps.command(kind, roomId).set('Prefer', 'wait=10')
+    const response = await steps.sendCommand(kind, roomId).set('Prefer', 'wait=10')
     expect(response.body).toMatchObject({ kind, status: 'confirmed' })
     expect(typesAtCall.at(-1)).toBe(requestTypes[kind])
   })
@@ -68,19 +68,19 @@ describe('the service, while running an operation', () => {
       await steps.prepare(kind, roomId)
       let typesBeforeResponse: string[] = []
       interceptCall = async (api) =>
-        api === vendorApi[kind]
+        api === vendorApiByCommand[kind]
           ? async () =>
               (typesBeforeResponse = await eventually(
                 () => readEventTypes(roomId),
                 (storedTypes) => storedTypes.at(-1) === factTypes[kind],
               ))
           : undefined
-      const response = await steps.command(kind, roomId)
+      const response = await steps.sendCommand(kind, roomId)
       expect(typesBeforeResponse.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
       expect(response.status).toBe(200)
       expect(response.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
       expect(await readEventTypes(roomId)).toEqual([...typesBeforeResponse, 'RequestAccepted'])
-      expect(countCalls(vendorApi[kind], roomId)).toBe(1)
+      expect(countCalls(vendorApiByCommand[kind], roomId)).toBe(1)
     },
   )
 
@@ -101,7 +101,7 @@ describe('the service, while running an operation', () => {
   it('returns 404 when a throttled destroy request is retried and the room no longer exists', async () => {
     const roomId = `${world.startedAt}-throttled`
     await steps.prepare('destroy-room', roomId)
-    await steps.faults({ failWith: 60007, commands: ['destroy_room'] })
+    await steps.setFaults({ failWith: 60007, commands: ['destroy_room'] })
     let attempts = 0
     interceptCall = async (api) => {
       if (api !== 'destroy_room') {
@@ -109,16 +109,16 @@ describe('the service, while running an operation', () => {
       }
       attempts += 1
       // The first attempt is throttled, and another client destroys the room before the retry.
-      return attempts === 1 ? async () => (await steps.faults(), await steps.act('dissolve', roomId)) : undefined
+      return attempts === 1 ? async () => (await steps.setFaults(), await steps.actAtVendor('dissolve', roomId)) : undefined
     }
     const response = await steps.destroy(roomId)
     expect(attempts).toBe(2)
     expect(response.status).toBe(404)
-    expect(await steps.operation(response.body.operationId)).toMatchObject({ status: 'rejected', vendor: { errorCode: 100004 } })
+    expect(await steps.getOperation(response.body.operationId)).toMatchObject({ status: 'rejected', vendor: { errorCode: 100004 } })
     // The vendor still sends a callback for the other client's action.
     expect(
       await eventually(
-        () => steps.room(roomId),
+        () => steps.getRoom(roomId),
         ({ status }) => status === 'destroyed',
       ),
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
@@ -127,17 +127,20 @@ describe('the service, while running an operation', () => {
   it('confirms an unanswered destroy request once the vendor reports that the room is missing (100004), and does not retry it', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
-    await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })
+    await steps.setFaults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })
     const response = await steps.destroy(roomId)
     expect(response.body).toMatchObject({ status: 'unresolved', cause: 'timeout' })
-    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(await steps.waitForOutcome(response.body.operationId)).toMatchObject({
+      status: 'confirmed',
+      confirmation: { source: 'reconciliation' },
+    })
     expect(countCalls('destroy_room', roomId)).toBe(1)
   })
 
   it.each([
-    ['done, and nothing told', 'confirmed', { drop: 1, acceptThenTimeout: 1 }],
-    ['accepted, and nothing told', 'confirmed', { drop: 1 }],
-    ['never done', 'rejected', { timeout: 1 }],
+    ['applied without a response or callback', 'confirmed', { drop: 1, acceptThenTimeout: 1 }],
+    ['accepted without a callback', 'confirmed', { drop: 1 }],
+    ['never applied', 'rejected', { timeout: 1 }],
   ] as const)('resolves open operations after a restart (scenario: %s, expected status: %s)', async (name, status, faults) => {
     const rooms = commandKinds.map((kind) => ({ kind, roomId: `${world.startedAt}-${name.length}-${kind}` }))
     for (const { kind, roomId } of rooms) {
@@ -145,15 +148,15 @@ describe('the service, while running an operation', () => {
     }
     // The long confirmation timeout keeps the operations open until the service stops.
     await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000', LIVE_TIMEOUT_MS: '300' })
-    await steps.faults({ ...faults, commands: Object.values(vendorApi) })
-    const openOperations = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.command(kind, roomId)).body))
+    await steps.setFaults({ ...faults, commands: Object.values(vendorApiByCommand) })
+    const openOperations = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.sendCommand(kind, roomId)).body))
     await world.restart()
-    await steps.faults()
+    await steps.setFaults()
     for (const { operationId } of openOperations) {
-      expect(await steps.ended(operationId)).toMatchObject({ status })
+      expect(await steps.waitForOutcome(operationId)).toMatchObject({ status })
     }
     for (const { kind, roomId } of rooms) {
-      expect(countCalls(vendorApi[kind], roomId)).toBe(1)
+      expect(countCalls(vendorApiByCommand[kind], roomId)).toBe(1)
     }
   })
 })

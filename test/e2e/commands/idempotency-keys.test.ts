@@ -5,15 +5,15 @@ import request from 'supertest'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
-import { settingsFor } from '../../support/settings-for.js'
-import { commandKinds, stepsIn, vendorApi } from '../../support/steps.js'
+import { buildTestSettings } from '../../support/test-settings.js'
+import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
 import { engineUnderTest } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('an Idempotency-Key', () => {
   let world: World
   let relay: Relay
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const uniqueRoomId = (name: string): string => `${world.startedAt}-${name}`
   const otherSecret = 'another-secret'
   const changeOwnerWithOtherKey = (url: string, roomId: string, key: string) =>
@@ -30,14 +30,14 @@ describe('an Idempotency-Key', () => {
       LIVE_BASE_URL: relay.url,
       CONFIRMATION_TIMEOUT_MS: '300',
     })
-    steps = stepsIn(world)
-    const file = join(world.folder, 'keys.json')
+    steps = createRoomSteps(world)
+    const file = join(world.directory, 'keys.json')
     const sha256 = createHash('sha256').update(otherSecret).digest('hex')
     const scopes = ['rooms:command']
     await writeFile(file, JSON.stringify([...JSON.parse(await readFile(file, 'utf8')), { id: 'other', sha256, scopes }]))
     await world.restart()
   })
-  afterEach(() => steps.faults())
+  afterEach(() => steps.setFaults())
   afterAll(async () => {
     await world.close()
     await relay.close()
@@ -57,17 +57,17 @@ describe('an Idempotency-Key', () => {
     if ('timeout' in faults || 'acceptThenTimeout' in faults) {
       await world.restart({ LIVE_TIMEOUT_MS: '500' })
     }
-    await steps.faults({ ...faults, commands: Object.values(vendorApi) })
+    await steps.setFaults({ ...faults, commands: Object.values(vendorApiByCommand) })
     const send = async () => {
-      const responses = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
+      const responses = await Promise.all(rooms.map(({ kind, roomId }) => steps.sendCommand(kind, roomId).set('Idempotency-Key', roomId)))
       return responses.map(({ body }) => body.operationId as string)
     }
     const operationIds = await send()
     expect(new Set(operationIds).size).toBe(4)
     for (const operationId of operationIds) {
-      await steps.ended(operationId)
+      await steps.waitForOutcome(operationId)
     }
-    await steps.faults()
+    await steps.setFaults()
     const before = countVendorWrites()
     await world.restart()
     expect(await send()).toEqual(operationIds)
@@ -116,7 +116,7 @@ describe('an Idempotency-Key', () => {
   it('starts a separate operation when another credential uses it', async () => {
     const roomId = uniqueRoomId('two')
     await steps.prepare('change-owner', roomId)
-    const firstResponse = await steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
+    const firstResponse = await steps.changeOwner(roomId, 'ben').set('Idempotency-Key', roomId)
     const otherKeyResponse = await changeOwnerWithOtherKey(world.url, roomId, roomId)
     expect(otherKeyResponse.status).toBeLessThan(300)
     expect(otherKeyResponse.body.operationId).not.toBe(firstResponse.body.operationId)
@@ -126,7 +126,7 @@ describe('an Idempotency-Key', () => {
     const roomId = uniqueRoomId('person')
     await steps.prepare('change-owner', roomId)
     const changeOwner = (onBehalfOf?: string) => {
-      const command = steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
+      const command = steps.changeOwner(roomId, 'ben').set('Idempotency-Key', roomId)
       return onBehalfOf === undefined ? command : command.set('On-Behalf-Of', onBehalfOf)
     }
     const first = await changeOwner('alice')
@@ -171,8 +171,8 @@ describe('an Idempotency-Key', () => {
       expect(firstResponse.status).toBeLessThan(300)
       const before = countVendorWrites()
       const secondInstance = await startService({
-        ...settingsFor(world.folder, relay.url),
-        DATA_DIR: join(world.folder, 'second'),
+        ...buildTestSettings(world.directory, relay.url),
+        DATA_DIR: join(world.directory, 'second'),
         ...world.store.env,
         LOG_LEVEL: 'fatal',
       })

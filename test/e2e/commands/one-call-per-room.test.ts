@@ -1,43 +1,43 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createSlowVendor } from '../../support/slow-vendor.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the per-room lock on vendor calls', () => {
   let vendor: Awaited<ReturnType<typeof createSlowVendor>>
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     vendor = await createSlowVendor(150)
     world = await createWorld({ LIVE_BASE_URL: vendor.url, CONFIRMATION_TIMEOUT_MS: '100' })
-    vendor.standsBefore(world.sandbox.url)
-    steps = stepsIn(world)
+    vendor.forwardTo(world.sandbox.url)
+    steps = createRoomSteps(world)
   })
   afterAll(async () => {
     await world.close()
     await vendor.close()
   })
 
-  const getMaxConcurrency = (roomId: string): number => Math.max(...vendor.callsOf(roomId).map(({ together }) => together))
-  const listVendorCommands = (roomId: string): string[] => vendor.callsOf(roomId).map(({ command }) => command)
+  const getMaxConcurrency = (roomId: string): number => Math.max(...vendor.listCalls(roomId).map(({ together }) => together))
+  const listVendorCommands = (roomId: string): string[] => vendor.listCalls(roomId).map(({ command }) => command)
 
   it('serializes the vendor calls of concurrent commands, manual reconciliation, and background reconciliation', async () => {
     await steps.prepare('update-room', 'busy')
     // No callback arrives, so each command is resolved by a reconciliation check while the next commands are sent.
-    await steps.faults({ drop: 1 })
+    await steps.setFaults({ drop: 1 })
     const responses = await Promise.all([
       steps.update('busy', { roomName: 'Second' }),
-      steps.giveTo('busy', 'ben'),
+      steps.changeOwner('busy', 'ben'),
       steps.reconcile('busy'),
       steps.update('busy', { notice: 'n' }),
       steps.reconcile('busy'),
       steps.create('busy'),
-      steps.giveTo('busy', 'carla'),
+      steps.changeOwner('busy', 'carla'),
     ])
     expect(responses.map(({ status }) => status)).toEqual([202, 202, 200, 202, 200, 409, 202])
     expect((await steps.destroy('busy')).status).toBe(202)
     await eventually(
-      () => steps.room('busy'),
+      () => steps.getRoom('busy'),
       ({ pendingOperations }) => pendingOperations.length === 0,
     )
     expect(new Set(listVendorCommands('busy'))).toEqual(
@@ -47,7 +47,7 @@ describe('the per-room lock on vendor calls', () => {
   })
 
   it('delays reconciliation of a destroyed room while a command is in flight', async () => {
-    await steps.faults()
+    await steps.setFaults()
     await steps.prepare('destroy-room', 'gone')
     expect((await steps.destroy('gone').set('Prefer', 'wait=10')).status).toBe(200)
     const sendLateRename = (roomName: string) =>
@@ -57,7 +57,7 @@ describe('the per-room lock on vendor calls', () => {
         EventTime: Date.now(),
       })
     const before = listVendorCommands('gone').length
-    const [response] = await Promise.all([steps.giveTo('gone', 'ben'), sendLateRename('Late'), sendLateRename('Later')])
+    const [response] = await Promise.all([steps.changeOwner('gone', 'ben'), sendLateRename('Late'), sendLateRename('Later')])
     expect(response?.status).toBe(404)
     await eventually(
       async () => listVendorCommands('gone').slice(before),

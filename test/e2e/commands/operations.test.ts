@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { commandKinds, stepsIn, vendorApi, type CommandKind } from '../../support/steps.js'
+import { commandKinds, createRoomSteps, vendorApiByCommand, type CommandKind } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const writeApis = Object.values(vendorApi)
+const writeApis = Object.values(vendorApiByCommand)
 
 /** The expected room after each command has succeeded. */
 const roomAfterSuccess: Record<CommandKind, object> = {
@@ -25,28 +25,28 @@ const unchangedRoom = { status: 'active', owner: 'anna', info: { roomName: 'Firs
 
 describe('the service, when determining the outcome of an operation', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '300', LIVE_TIMEOUT_MS: '1500' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
-  afterEach(() => steps.faults())
+  afterEach(() => steps.setFaults())
   afterAll(() => world.close())
 
   it.each(commandKinds)('confirms an accepted %s command through reconciliation when no callback arrives', async (kind) => {
     const roomId = `silent-${kind}`
     await steps.prepare(kind, roomId)
-    await steps.faults({ drop: 1 })
-    const response = await steps.command(kind, roomId)
+    await steps.setFaults({ drop: 1 })
+    const response = await steps.sendCommand(kind, roomId)
     expect(response.status).toBe(202)
     expect(response.headers['location']).toBe(`/v1/operations/${response.body.operationId}`)
     expect(response.body).toMatchObject({ kind, roomId, status: 'accepted', vendor: { errorCode: 0 }, confirmation: null })
 
-    const operation = await steps.ended(response.body.operationId)
+    const operation = await steps.waitForOutcome(response.body.operationId)
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation', attribution: 'unique' } })
     expect(operation.confirmation.unverified).toBeUndefined()
-    expect(await steps.room(roomId)).toMatchObject({ ...roomAfterSuccess[kind], pendingOperations: [] })
-    const history = await steps.history(roomId)
+    expect(await steps.getRoom(roomId)).toMatchObject({ ...roomAfterSuccess[kind], pendingOperations: [] })
+    const history = await steps.getHistory(roomId)
     expect(history.map(({ type }: { type: string }) => type)).toEqual(expectedHistory[kind])
     expect(history.at(-1)).toMatchObject({ type: 'RoomObserved' })
     const observed = history.filter(({ source }: { source: string }) => source === 'reconciliation')
@@ -59,27 +59,30 @@ describe('the service, when determining the outcome of an operation', () => {
   it.each(commandKinds)('returns 202 (unresolved) when the response to %s is lost, and confirms it later without a retry', async (kind) => {
     const roomId = `lost-${kind}`
     await steps.prepare(kind, roomId)
-    const before = steps.told(roomId).length
-    await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: writeApis })
-    const send = () => steps.command(kind, roomId).set('Idempotency-Key', `key-${roomId}`)
+    const before = steps.listCallbackCommands(roomId).length
+    await steps.setFaults({ acceptThenTimeout: 1, drop: 1, commands: writeApis })
+    const send = () => steps.sendCommand(kind, roomId).set('Idempotency-Key', `key-${roomId}`)
     const response = await send()
     expect(response.status).toBe(202)
     expect(response.body).toMatchObject({ kind, status: 'unresolved', cause: 'timeout', confirmation: null })
     const retryResponse = await send()
     expect(retryResponse.body.operationId).toBe(response.body.operationId)
 
-    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(await steps.waitForOutcome(response.body.operationId)).toMatchObject({
+      status: 'confirmed',
+      confirmation: { source: 'reconciliation' },
+    })
     const { status, ...rest } = roomAfterSuccess[kind] as { status: string; statistics?: object }
     // A destroyed room has no statistics here, because they were in the lost response.
-    expect(await steps.room(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
-    expect(steps.told(roomId)).toHaveLength(before + 1)
+    expect(await steps.getRoom(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
+    expect(steps.listCallbackCommands(roomId)).toHaveLength(before + 1)
     expect((await send()).status).toBe(200)
   })
 
   it("uses the callback to confirm an operation even if the vendor's response is lost", async () => {
     await steps.prepare('change-owner', 'lost-told')
-    await steps.faults({ acceptThenTimeout: 1, commands: writeApis })
-    const response = await steps.giveTo('lost-told', 'ben').set('Prefer', 'wait=10')
+    await steps.setFaults({ acceptThenTimeout: 1, commands: writeApis })
+    const response = await steps.changeOwner('lost-told', 'ben').set('Prefer', 'wait=10')
     expect(response.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback' } })
     expect(response.status).toBe(200)
   })
@@ -96,25 +99,25 @@ describe('the service, when determining the outcome of an operation', () => {
     for (const { kind, roomId } of cases) {
       await steps.prepare(kind, roomId)
     }
-    const before = cases.map(({ roomId }) => steps.told(roomId).length)
+    const before = cases.map(({ roomId }) => steps.listCallbackCommands(roomId).length)
     const operationIds: string[] = []
     for (const { kind, roomId, cause, fault } of cases) {
-      await steps.faults({ ...fault, commands: writeApis })
-      const response = await steps.command(kind, roomId)
+      await steps.setFaults({ ...fault, commands: writeApis })
+      const response = await steps.sendCommand(kind, roomId)
       expect(response.status).toBe(202)
       expect(response.body).toMatchObject({ status: 'unresolved', cause })
       operationIds.push(response.body.operationId as string)
     }
-    await steps.faults()
+    await steps.setFaults()
     for (const operationId of operationIds) {
-      expect(await steps.ended(operationId)).toMatchObject({ status: 'rejected', cause: 'not-as-requested', confirmation: null })
+      expect(await steps.waitForOutcome(operationId)).toMatchObject({ status: 'rejected', cause: 'not-as-requested', confirmation: null })
     }
     for (const { kind, roomId } of cases) {
-      expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
+      expect(await steps.getRoom(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
     }
-    expect(cases.map(({ roomId }) => steps.told(roomId).length)).toEqual(before)
+    expect(cases.map(({ roomId }) => steps.listCallbackCommands(roomId).length)).toEqual(before)
     // The caller can send the command again, and this time it succeeds.
-    const retryResponse = await steps.giveTo('vain-change-owner-timeout', 'ben').set('Prefer', 'wait=10')
+    const retryResponse = await steps.changeOwner('vain-change-owner-timeout', 'ben').set('Prefer', 'wait=10')
     expect(retryResponse.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback', attribution: 'unique' } })
   })
 
@@ -138,20 +141,20 @@ describe('the service, when determining the outcome of an operation', () => {
   ] as const)('maps the vendor code %i for the command %s to the response %i %s', async (code, kind, status, type) => {
     const roomId = `refused-${code}`
     await steps.prepare(kind, roomId)
-    await steps.faults({ failWith: code, commands: writeApis })
-    const response = await steps.command(kind, roomId)
+    await steps.setFaults({ failWith: code, commands: writeApis })
+    const response = await steps.sendCommand(kind, roomId)
     expect(response.status).toBe(status)
     expect(response.headers['content-type']).toContain('application/problem+json')
     expect(response.headers['retry-after'] !== undefined).toBe(status === 429)
     expect(response.body).toMatchObject({ type: `/problems/${type}`, status, vendor: { errorCode: code, requestId: expect.any(String) } })
-    const operation = await steps.operation(response.body.operationId)
+    const operation = await steps.getOperation(response.body.operationId)
     expect(operation).toMatchObject({ status: 'rejected', kind, roomId, vendor: { errorCode: code } })
-    expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
+    expect(await steps.getRoom(roomId)).toMatchObject(kind === 'create-room' ? notFoundProblem : unchangedRoom)
   })
 
   it('confirms a create command for an existing room only if that room matches the request', async () => {
-    await steps.faults({ drop: 1 })
-    await steps.act('create', 'already-mine', { roomName: 'First' })
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('create', 'already-mine', { roomName: 'First' })
     const matchingResponse = await steps.create('already-mine').set('Prefer', 'wait=10')
     expect(matchingResponse.status).toBe(200)
     expect(matchingResponse.body).toMatchObject({
@@ -159,7 +162,7 @@ describe('the service, when determining the outcome of an operation', () => {
       vendor: { errorCode: 100010 },
       confirmation: { source: 'reconciliation' },
     })
-    expect(await steps.room('already-mine')).toMatchObject({ owner: 'anna', origin: 'observed' })
+    expect(await steps.getRoom('already-mine')).toMatchObject({ owner: 'anna', origin: 'observed' })
 
     const conflictingResponse = await steps.create('already-mine', { roomName: 'Quite another' })
     expect(conflictingResponse.status).toBe(409)
@@ -168,17 +171,20 @@ describe('the service, when determining the outcome of an operation', () => {
       vendor: { errorCode: 100010 },
       operationId: expect.any(String),
     })
-    expect((await steps.room('already-mine')).info.roomName).toBe('First')
+    expect((await steps.getRoom('already-mine')).info.roomName).toBe('First')
   })
 
   it('leaves a create command for an existing room unresolved until the room can be fetched from the vendor', async () => {
-    await steps.faults({ drop: 1 })
-    await steps.act('create', 'mine-unseen', { roomName: 'First' })
-    await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('create', 'mine-unseen', { roomName: 'First' })
+    await steps.setFaults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
     const response = await steps.create('mine-unseen')
     expect(response.status).toBe(202)
     expect(response.body).toMatchObject({ status: 'unresolved', cause: 'vendor-100010' })
-    await steps.faults()
-    expect(await steps.ended(response.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    await steps.setFaults()
+    expect(await steps.waitForOutcome(response.body.operationId)).toMatchObject({
+      status: 'confirmed',
+      confirmation: { source: 'reconciliation' },
+    })
   })
 })

@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually } from '../../support/world.js'
 
 it("the service responds to a waiting client with the operation's current status when it shuts down", async () => {
   const world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '60000' })
   onTestFinished(() => world.close())
-  const steps = stepsIn(world)
-  await steps.faults({ drop: 1 })
+  const steps = createRoomSteps(world)
+  await steps.setFaults({ drop: 1 })
   const pendingResponse = Promise.resolve(steps.create('waiting').set('Prefer', 'wait=30'))
   await eventually(async () => (await world.store.events('room-waiting')).some(({ type }) => type === 'RequestAccepted'))
 

@@ -2,20 +2,20 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/reference/anomalies.md'
 
-needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
+withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () => {
   describe('the anomalies reference', () => {
     let world: World
     let directory: string
     beforeAll(async () => {
       world = await createWorld()
       directory = await mkdtemp(join(tmpdir(), 'room-ledger-anomalies-'))
-      await writeFile(join(directory, 'anomalies.sh'), await codeOf(page, 'anomalies.ndjson'))
+      await writeFile(join(directory, 'anomalies.sh'), await readCodeBlock(page, 'anomalies.ndjson'))
       const buildRenameCallback = (name: string, ms: number) => ({
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
         RoomInfo: { RoomId: 'how-to-odd', RoomName: name },
@@ -31,7 +31,7 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       await rm(directory, { recursive: true, force: true })
     })
     const run = async (args: readonly string[]): Promise<string> => {
-      const program = startForeign('sh', args, { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
+      const program = startExternalProgram('sh', args, { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
       expect([await program.ended, program.output()]).toEqual([[0, null], expect.any(String)])
       return program.output()
     }
@@ -61,12 +61,12 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
     it('has a command that shows the event of an anomaly', async () => {
       await run(['anomalies.sh', 'kind=operator-new-to-room'])
       const [{ eventIds }] = await readSavedAnomalies()
-      const script = (await codeOf(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
+      const script = (await readCodeBlock(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
       expect(JSON.parse(await run(['-c', script]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
     })
 
     it("has a command that reads the access log, where the command's previous request is listed first", async () => {
-      const script = await codeOf('docs/reference/audit-http.md', 'access-log')
+      const script = await readCodeBlock('docs/reference/audit-http.md', 'access-log')
       await run(['-c', script])
       const [first] = (await run(['-c', script])).split('\n')
       expect(first).toMatch(/^\S+Z\tall\t-\tGET \/v1\/audit\/access-log\t\{"limit":"500"\}$/)

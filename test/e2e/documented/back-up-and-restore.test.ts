@@ -4,18 +4,18 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startDouble } from '../../double/index.js'
 import { eventually } from '../../support/eventually.js'
-import { codeOf, startForeign, writeNpx } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
-import { built, serve, urlOf, type Program } from '../../support/program.js'
+import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { programBuildDirectory, serve, waitForUrl, type Program } from '../../support/program.js'
 import { createSandbox, type Sandbox } from '../../support/sandbox.js'
-import { callWith, sdkAppId, secretKey, token } from '../../support/settings-for.js'
+import { createApiCaller, sdkAppId, secretKey, token } from '../../support/test-settings.js'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 
 const productionGuide = 'docs/how-to/go-to-production.md'
 const backupGuide = 'docs/how-to/back-up-and-restore.md'
 
 /** These tests follow the guides from an empty directory. Each test continues where the previous one ended. */
-needing(['curl'], 'the production and backup guides', () => {
+withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   let directory: string
   let sandbox: Sandbox
   let service: Program
@@ -28,7 +28,7 @@ needing(['curl'], 'the production and backup guides', () => {
   const runShell = async (code: string): Promise<{ code: unknown; output: string }> => {
     const script = code.replaceAll('/var/backups/room-ledger', 'backups').replaceAll('http://127.0.0.1:3000', url)
     const env = { PATH: `${directory}:${process.env['PATH']}`, API_KEY: operatorKey }
-    const shell = startForeign('sh', ['-euc', script], { cwd: directory, env })
+    const shell = startExternalProgram('sh', ['-euc', script], { cwd: directory, env })
     const [exitCode] = (await shell.ended) as [number]
     return { code: exitCode, output: shell.output() }
   }
@@ -39,14 +39,14 @@ needing(['curl'], 'the production and backup guides', () => {
   }
   const start = async (): Promise<void> => {
     service = serve(directory, {})
-    url = await urlOf(service)
+    url = await waitForUrl(service)
     sandbox.setCallback(`${url}/callbacks/live/a-path-secret-of-32-characters-00`, token)
   }
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     service.kill(signal)
     await service.ended
   }
-  const call = (method: string, path: string, body?: object) => callWith(operatorKey)(`${url}${path}`, method, body)
+  const call = (method: string, path: string, body?: object) => createApiCaller(operatorKey)(`${url}${path}`, method, body)
   const save = async (path: string, file: string): Promise<string> => {
     const text = await (await fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${auditorKey}` } })).text()
     await writeFile(join(directory, file), text)
@@ -74,11 +74,11 @@ needing(['curl'], 'the production and backup guides', () => {
       LIVE_CALLBACK_PATH_SECRET: 'a-path-secret-of-32-characters-00',
       AUDIT_CHECKPOINT_SINK: join(directory, 'checkpoints'),
     }
-    const template = await codeOf(productionGuide, 'LEDGER_ORIGIN=')
+    const template = await readCodeBlock(productionGuide, 'LEDGER_ORIGIN=')
     const settings = template.replaceAll(/^(\w+)=(.*)$/gm, (_, name: string, value: string) => `${name}=${values[name] ?? value}`)
     // The load consists of rooms that the vendor does not have, so the drift scan is off.
     await writeFile(join(directory, '.env'), `${settings}PORT=0\nRECONCILE_RATE=0\n`, { mode: 0o600 })
-    await writeNpx(directory, built)
+    await writeNpx(directory, programBuildDirectory)
   })
   afterAll(async () => {
     await stop('SIGKILL')
@@ -87,7 +87,7 @@ needing(['curl'], 'the production and backup guides', () => {
   })
 
   it('the documented setup creates API keys and starts a service that records a room', async () => {
-    await run(`${(await codeOf(productionGuide, 'keys add operator')).trim()} > operator.key`)
+    await run(`${(await readCodeBlock(productionGuide, 'keys add operator')).trim()} > operator.key`)
     await run('npx room-ledger keys add auditor --scopes audit:read > auditor.key')
     operatorKey = (await readFile(join(directory, 'operator.key'), 'utf8')).trim()
     auditorKey = (await readFile(join(directory, 'auditor.key'), 'utf8')).trim()
@@ -116,7 +116,7 @@ needing(['curl'], 'the production and backup guides', () => {
     await eventually(() => recordedRooms.length >= 20)
     roomsBeforeBackup.push(...recordedRooms)
 
-    const output = await run(await codeOf(backupGuide, 'room-ledger backup /var')).finally(() => backupDone.abort())
+    const output = await run(await readCodeBlock(backupGuide, 'room-ledger backup /var')).finally(() => backupDone.abort())
 
     await load
     await vendor.close()
@@ -150,7 +150,7 @@ needing(['curl'], 'the production and backup guides', () => {
   }
 
   it('after the restore is acknowledged, a new export verifies against a checkpoint from before the backup', async () => {
-    expect(await run(await codeOf(backupGuide, '/v1/audit/restores'))).toContain('"number":1')
+    expect(await run(await readCodeBlock(backupGuide, '/v1/audit/restores'))).toContain('"number":1')
 
     await expectExportToVerify('first.ndjson', 'acknowledged by operator')
   })
@@ -158,7 +158,7 @@ needing(['curl'], 'the production and backup guides', () => {
   it('a restore needs no separate acknowledgment if the command is run with a reason', async () => {
     await stop('SIGTERM')
 
-    const output = await run(`from=${await getBackupPath()}\n${await codeOf(backupGuide, 'restore "$from"')}`)
+    const output = await run(`from=${await getBackupPath()}\n${await readCodeBlock(backupGuide, 'restore "$from"')}`)
     await start()
 
     expect(output).toContain('Recorded restore 2')
@@ -168,7 +168,7 @@ needing(['curl'], 'the production and backup guides', () => {
   it('the documented EventStoreDB backup copies the events into a file and verifies them', async () => {
     await stop('SIGTERM')
     const server = await startDouble()
-    const backupCommand = (await codeOf(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
+    const backupCommand = (await readCodeBlock(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
     expect(await run(backupCommand)).toContain('Verified')

@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEventIdReader, verifyDocumentedConsumer } from '../../support/consumer.js'
-import { freePort } from '../../support/free-port.js'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { findFreePort } from '../../support/free-port.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/consume-the-feed.md'
@@ -19,7 +19,7 @@ const readEventIds = (directory: string): readonly string[] => {
 describe('the guide to consuming the feed', () => {
   let world: World
   beforeAll(async () => {
-    world = await createWorld({ PORT: String(await freePort()) })
+    world = await createWorld({ PORT: String(await findFreePort()) })
   })
   afterAll(() => world.close())
   const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
@@ -30,37 +30,37 @@ describe('the guide to consuming the feed', () => {
       file: 'follow-feed.mjs',
       command: process.execPath,
       env: getEnv(),
-      handled: createEventIdReader('feed.db'),
+      readHandledIds: createEventIdReader('feed.db'),
       keepsCopies: true,
     }))
 
-  needing(['python3'], 'the Python program of the page on the feed', () => {
+  withRequiredPrograms(['python3'], 'the Python consumer in the feed guide', () => {
     it('has a Python program that handles all events in order across kills and restarts, and honors erasures', () =>
       verifyDocumentedConsumer(world, 'followed-by-python', {
         page,
         file: 'follow_feed.py',
         command: 'python3',
         env: getEnv(),
-        handled: createEventIdReader('feed.db'),
+        readHandledIds: createEventIdReader('feed.db'),
         keepsCopies: true,
       }))
   })
 
-  needing(['curl', 'jq'], 'the shell program of the page on the feed', () => {
+  withRequiredPrograms(['curl', 'jq'], 'the shell consumer in the feed guide', () => {
     it('has a shell script that handles all events in order across kills and restarts, and honors erasures', () =>
       verifyDocumentedConsumer(world, 'followed-by-shell', {
         page,
         file: 'page-feed.sh',
         command: 'sh',
         env: getEnv(),
-        handled: readEventIds,
+        readHandledIds: readEventIds,
         keepsCopies: true,
       }))
   })
 
-  needing(['curl'], 'the curl line of the page on the feed', () => {
+  withRequiredPrograms(['curl'], 'the curl command in the feed guide', () => {
     it('has a curl command that prints events as soon as they are recorded', async () => {
-      const curl = startForeign('sh', ['-c', await codeOf(page, 'curl -N')], { env: getEnv() })
+      const curl = startExternalProgram('sh', ['-c', await readCodeBlock(page, 'curl -N')], { env: getEnv() })
       try {
         for (const n of [1, 2]) {
           const roomId = `looked-at-${n}`

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { codeOf } from '../../support/how-to.js'
-import { stepsIn } from '../../support/steps.js'
+import { readCodeBlock } from '../../support/documented-programs.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/generate-a-client.md'
@@ -33,10 +33,10 @@ describe('the guide to generating a client', () => {
   }
 
   it('has a client that compiles against the generated types and works as described', async () => {
-    await stepsIn(world).create('cooking-class').set('Prefer', 'wait=10').expect(200)
-    const [enableModulesCommand] = /^npm pkg set .*$/m.exec(await codeOf(page, 'npm pkg set'))!
-    const [generateCommand] = /^npx openapi-typescript .*$/m.exec(await codeOf(page, 'npx openapi-typescript'))!
-    await writeFile(join(directory, 'change-owner.ts'), await codeOf(page, 'createClient'))
+    await createRoomSteps(world).create('cooking-class').set('Prefer', 'wait=10').expect(200)
+    const [enableModulesCommand] = /^npm pkg set .*$/m.exec(await readCodeBlock(page, 'npm pkg set'))!
+    const [generateCommand] = /^npx openapi-typescript .*$/m.exec(await readCodeBlock(page, 'npx openapi-typescript'))!
+    await writeFile(join(directory, 'change-owner.ts'), await readCodeBlock(page, 'createClient'))
 
     await run(enableModulesCommand)
     await run(generateCommand.replace('npx ', ''))

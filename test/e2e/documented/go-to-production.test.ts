@@ -2,14 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { codeOf } from '../../support/how-to.js'
-import { runProgram, serve, urlOf } from '../../support/program.js'
+import { readCodeBlock } from '../../support/documented-programs.js'
+import { runProgram, serve, waitForUrl } from '../../support/program.js'
 
 describe('the command that creates the API keys file', () => {
   it('prints a key that the service accepts', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'room-ledger-production-'))
     onTestFinished(() => rm(directory, { recursive: true, force: true }))
-    const command = await codeOf('docs/how-to/go-to-production.md', 'keys add operator')
+    const command = await readCodeBlock('docs/how-to/go-to-production.md', 'keys add operator')
     const keysAdd = runProgram(command.trim().replace('npx room-ledger ', '').split(' '), { API_KEYS_FILE: 'keys.json' }, directory)
     expect(await keysAdd.ended).toMatchObject({ code: 0 })
 
@@ -19,7 +19,7 @@ describe('the command that creates the API keys file', () => {
       await service.ended
     })
     const headers = { Authorization: `Bearer ${keysAdd.stdout().trim()}` }
-    const response = await fetch(`${await urlOf(service)}/v1/status`, { headers })
+    const response = await fetch(`${await waitForUrl(service)}/v1/status`, { headers })
 
     expect(response.status).toBe(200)
   })

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyDocumentedConsumer } from '../../support/consumer.js'
 import { eventually } from '../../support/eventually.js'
-import { freePort } from '../../support/free-port.js'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { findFreePort } from '../../support/free-port.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -19,7 +19,7 @@ const sortKeys = (value: unknown): unknown =>
 
 describe('the warehouse guide', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld({ PORT: String(await freePort()) })))
+  beforeAll(async () => void (world = await createWorld({ PORT: String(await findFreePort()) })))
   afterAll(() => world.close())
   const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
   /** Names that are valid in JSON but may not be valid in a text column. */
@@ -60,7 +60,7 @@ describe('the warehouse guide', () => {
     await sendCallback('CallbackAfterChangeOwner', { RoomId, OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben' })
   }
 
-  needing(['curl', 'psql', 'initdb', 'postgres'], 'the program that loads PostgreSQL', () => {
+  withRequiredPrograms(['curl', 'psql', 'initdb', 'postgres'], 'the program that loads PostgreSQL', () => {
     let postgres: Postgres
     beforeAll(async () => void (postgres = await startPostgres()))
     afterAll(() => postgres.close())
@@ -73,7 +73,7 @@ describe('the warehouse guide', () => {
         file: 'load-postgres.sh',
         command: 'sh',
         env: { ...getEnv(), ...postgres.env },
-        handled: () => (postgres.query("SELECT to_regclass('events')")[0] === 'events' ? readLoadedIds() : []),
+        readHandledIds: () => (postgres.query("SELECT to_regclass('events')")[0] === 'events' ? readLoadedIds() : []),
       })
       postgres.query(await readFile('docs/warehouse-views.sql', 'utf8'))
       const { body } = await world.api('get', '/v1/rooms/odd/owners').expect(200)
@@ -94,8 +94,8 @@ describe('the warehouse guide', () => {
 
     it('has a loader that applies erasures, including to tables filled by an earlier version of the loader', async () => {
       const directory = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
-      await writeFile(join(directory, 'load-postgres.sh'), await codeOf(page, 'load-postgres.sh:'))
-      const start = () => startForeign('sh', ['load-postgres.sh'], { cwd: directory, env: { ...getEnv(), ...postgres.env } })
+      await writeFile(join(directory, 'load-postgres.sh'), await readCodeBlock(page, 'load-postgres.sh:'))
+      const start = () => startExternalProgram('sh', ['load-postgres.sh'], { cwd: directory, env: { ...getEnv(), ...postgres.env } })
       const tableMatchesFeed = async () => {
         const rows = normalizeEvents(postgres.query('SELECT event FROM events').map((event) => JSON.parse(event)))
         return JSON.stringify(rows) === JSON.stringify(await readExpectedRows())
@@ -116,15 +116,15 @@ describe('the warehouse guide', () => {
     })
   })
 
-  needing(['curl', 'duckdb'], 'the program that loads DuckDB', () => {
+  withRequiredPrograms(['curl', 'duckdb'], 'the program that loads DuckDB', () => {
     it('has a Parquet loader that stores each event once across reruns, even without its cursor', async () => {
       const directory = await mkdtemp(join(tmpdir(), 'room-ledger-duckdb-'))
       try {
-        await writeFile(join(directory, 'load-duckdb.sh'), await codeOf(page, 'load-duckdb.sh:'))
+        await writeFile(join(directory, 'load-duckdb.sh'), await readCodeBlock(page, 'load-duckdb.sh:'))
         const query = (sql: string) =>
           execFileSync('duckdb', ['-noheader', '-list', '-c', sql], { cwd: directory, encoding: 'utf8' }).trim()
         const load = async () => {
-          const program = startForeign('sh', ['load-duckdb.sh'], { cwd: directory, env: getEnv() })
+          const program = startExternalProgram('sh', ['load-duckdb.sh'], { cwd: directory, env: getEnv() })
           await program.ended
           const ids = query("SELECT id FROM 'events.parquet' ORDER BY id")
           return { said: program.output(), ids: ids.split('\n') }
@@ -152,7 +152,7 @@ describe('the warehouse guide', () => {
         execFileSync('duckdb', ['warehouse.duckdb', `UPDATE feed SET one = 1; UPDATE events SET event = '{"id":"x"}'`], { cwd: directory })
         await load()
         expect(readRows()).toEqual(await readExpectedRows())
-        expect(query(await codeOf(page, "FROM 'events.parquet' GROUP"))).toMatch(/^room-ledger\.OwnerChanged\|\d+$/m)
+        expect(query(await readCodeBlock(page, "FROM 'events.parquet' GROUP"))).toMatch(/^room-ledger\.OwnerChanged\|\d+$/m)
       } finally {
         await rm(directory, { recursive: true, force: true })
       }

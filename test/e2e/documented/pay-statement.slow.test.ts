@@ -1,22 +1,29 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
-import { createBody, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/produce-a-pay-statement.md'
 const inJakarta = (time: string): number => Date.parse(`2026-${time}:00+07:00`)
 
-needing(['curl'], 'the pay statement guide', () => {
+withRequiredPrograms(['curl'], 'the pay statement guide', () => {
   describe('the pay statement guide', () => {
     let world: World
     /** Runs the page's command that downloads the file, and returns the file's rows. */
     const download = async (file: string, edit = (command: string) => command): Promise<Record<string, string>[]> => {
-      const command = edit(await codeOf(page, `-o ${file}`))
-      await startForeign('sh', ['-c', command], { cwd: world.folder, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
-      const [header, ...rows] = (await readFile(join(world.folder, file), 'utf8')).trim().split('\r\n')
+      const command = edit(await readCodeBlock(page, `-o ${file}`))
+      await startExternalProgram('sh', ['-c', command], { cwd: world.directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
+        .ended
+      const [header, ...rows] = (await readFile(join(world.directory, file), 'utf8')).trim().split('\r\n')
       const columns = header!.split(',')
       return rows.map((row) => Object.fromEntries(row.split(',').map((value, index) => [columns[index], value])))
     }
@@ -26,19 +33,19 @@ needing(['curl'], 'the pay statement guide', () => {
       await sendCallbacks(
         world,
         // The host leaves after 31 minutes, and the vendor closes the room 30 minutes later.
-        createBody('early', 'anna', inJakarta('11-10T20:00')),
-        seatsBody('early', { 0: 'anna' }, inJakarta('11-10T20:00')),
-        seatsBody('early', { 1: 'ben' }, inJakarta('11-10T20:10')),
-        seatsBody('early', { 1: null }, inJakarta('11-10T20:30')),
-        memberBody('early', 'Leave', ['anna'], inJakarta('11-10T20:31')),
-        { ...destroyBody('early', inJakarta('11-10T21:01')), EventType: 'DestroyBySystem' },
+        buildCreateCallback('early', 'anna', inJakarta('11-10T20:00')),
+        buildSeatsCallback('early', { 0: 'anna' }, inJakarta('11-10T20:00')),
+        buildSeatsCallback('early', { 1: 'ben' }, inJakarta('11-10T20:10')),
+        buildSeatsCallback('early', { 1: null }, inJakarta('11-10T20:30')),
+        buildMemberCallback('early', 'Leave', ['anna'], inJakarta('11-10T20:31')),
+        { ...buildDestroyCallback('early', inJakarta('11-10T21:01')), EventType: 'DestroyBySystem' },
         // This broadcast is too short to count.
-        createBody('short', 'anna', inJakarta('11-11T20:00')),
-        destroyBody('short', inJakarta('11-11T20:10')),
+        buildCreateCallback('short', 'anna', inJakarta('11-11T20:00')),
+        buildDestroyCallback('short', inJakarta('11-11T20:10')),
         // This broadcast runs into December.
-        createBody('late', 'anna', inJakarta('11-30T20:00')),
-        seatsBody('late', { 0: 'anna' }, inJakarta('11-30T20:00')),
-        { ...destroyBody('late', inJakarta('12-01T00:10')), Statistic: { TotalGiftCoins: 500 } },
+        buildCreateCallback('late', 'anna', inJakarta('11-30T20:00')),
+        buildSeatsCallback('late', { 0: 'anna' }, inJakarta('11-30T20:00')),
+        { ...buildDestroyCallback('late', inJakarta('12-01T00:10')), Statistic: { TotalGiftCoins: 500 } },
       )
     })
     afterAll(() => world.close())

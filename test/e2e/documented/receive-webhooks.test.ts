@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEventIdReader, verifyConsumerErasure } from '../../support/consumer.js'
-import { freePort } from '../../support/free-port.js'
-import { codeOf, startForeign, type ForeignProgram } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { findFreePort } from '../../support/free-port.js'
+import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/receive-webhooks.md'
@@ -29,16 +29,16 @@ describe('the guide to receiving webhooks', () => {
   /** Runs a receiver exactly as the page prints it, kills it, and then sends all events again. */
   const verifyReceiver = async (file: string, command: string): Promise<void> => {
     const directory = await mkdtemp(join(tmpdir(), 'room-ledger-receiver-'))
-    await writeFile(join(directory, file), await codeOf(page, `${file}:`))
-    const port = await freePort()
+    await writeFile(join(directory, file), await readCodeBlock(page, `${file}:`))
+    const port = await findFreePort()
     const url = `http://127.0.0.1:${port}/events`
     const roomId = `sent-to-${file}`
     const name = file
     const callWebhookApi = (method: 'put' | 'post', subpath = '') => world.api(method, `/v1/webhooks/${name}${subpath}`)
     const { secret } = (await callWebhookApi('put').send({ url, from: 'now', roomId }).expect(201)).body
-    const receivers: ForeignProgram[] = []
+    const receivers: ExternalProgram[] = []
     const start = async (): Promise<void> => {
-      receivers.push(startForeign(command, [file], { cwd: directory, env: { WEBHOOK_SECRET: secret, PORT: String(port) } }))
+      receivers.push(startExternalProgram(command, [file], { cwd: directory, env: { WEBHOOK_SECRET: secret, PORT: String(port) } }))
       await eventually(async () => (await callWebhookApi('post', '/test').expect(200)).body.ok)
     }
     const readStoredIds = async () => (await world.store.events(`room-${roomId}`)).map(({ id }) => id)
@@ -85,7 +85,7 @@ describe('the guide to receiving webhooks', () => {
   it('has a Node receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
     verifyReceiver('receive.mjs', process.execPath))
 
-  needing(['python3'], 'the Python program of the page on webhooks', () => {
+  withRequiredPrograms(['python3'], 'the Python receiver in the webhook guide', () => {
     it('has a Python receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
       verifyReceiver('receive.py', 'python3'))
   })

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { eventually } from '../../support/eventually.js'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { serve, type Program } from '../../support/program.js'
 
 const auditTutorialPage = 'docs/tutorial/an-auditors-walk.md'
@@ -20,13 +20,13 @@ const buildTutorialScript = async (file: string): Promise<string> => {
 }
 
 // Starts a SQLite ledger with its sandbox, as `npm start` does.
-needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
+withRequiredPrograms(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
   let directory: string
   let program: Program
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-walk-'))
     program = serve(directory, { PORT: '0', RECONCILE_RATE: '0' })
-    await program.shows(/\/stream\n/)
+    await program.waitForOutput(/\/stream\n/)
   })
   afterAll(async () => {
     program.kill('SIGTERM')
@@ -39,12 +39,12 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
   describe('the service, when the documented examples are run', () => {
     /** Runs one code block of a page against this service, with its API key, and returns the output. */
     const run = async (page: string, marker: string): Promise<string> => {
-      const code = (await codeOf(page, marker))
+      const code = (await readCodeBlock(page, marker))
         .replace('http://127.0.0.1:3000', findInOutput(/Service\s+(http\S+)/))
         .replace('http://127.0.0.1:3001', findInOutput(/Sandbox\s+(http\S+)/))
         .replace(/^API_KEY=.*/m, '')
       const env = { API_KEY: findInOutput(/API key\s+(\S+)/), LEDGER_URL: findInOutput(/Service\s+(http\S+)/) }
-      const shell = startForeign('bash', ['-euc', code], { env })
+      const shell = startExternalProgram('bash', ['-euc', code], { env })
       expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
       return shell.output()
     }
@@ -77,7 +77,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       expect(await run('README.md', '"newOwner"')).toContain('"status":"confirmed"')
 
       const trail = JSON.parse(await run('README.md', '/owners'))
-      expect(trail).toMatchObject(JSON.parse(await codeOf('README.md', '"items"')))
+      expect(trail).toMatchObject(JSON.parse(await readCodeBlock('README.md', '"items"')))
     })
   })
 
@@ -85,7 +85,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
     // The tutorial must work even if the sandbox was left dropping callbacks.
     await fetch(`${findInOutput(/Sandbox\s+(http\S+)/)}/_sandbox/faults`, { method: 'PUT', body: '{"drop":1}' })
     await writeFile(join(directory, 'walk.sh'), await buildTutorialScript(auditTutorialPage))
-    const tutorial = startForeign('bash', ['walk.sh'], {
+    const tutorial = startExternalProgram('bash', ['walk.sh'], {
       cwd: directory,
       env: {
         // An auditor has the system's Node, not the project's.

@@ -30,12 +30,17 @@ import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.j
 import { generateRandomLedgers } from '../../../apps/service/test/random-ledgers.js'
 import { splitIntoDays } from '../../../apps/service/src/broadcasts/days.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
-import { withTotals } from '../../../libs/room/test/ledgers.js'
+import { withStatistics } from '../../../libs/room/test/ledgers.js'
 import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
-import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, vendorHistories } from '../../../libs/room/test/vendor-history.js'
+import {
+  hasEvidenceOfOwner,
+  getTimesAroundOwnerChanges,
+  getTrueOwnerAt,
+  arbitraryVendorHistories,
+} from '../../../libs/room/test/vendor-history.js'
 import { eventually } from '../../support/eventually.js'
-import { codeOf, startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 
 const iso = (ms: number): string => new Date(ms).toISOString()
@@ -63,7 +68,7 @@ const spreadOverDays = (event: RoomEvent): RoomEvent => {
   return Math.abs(Date.parse(occurredAt) - start) > 10_000 ? event : withTimes(event, stretch(occurredAt), stretch(recordedAt))
 }
 /** Simulated rooms, each with its true history and the events that reached the ledger. */
-const simulatedRooms = fc.sample(vendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
+const simulatedRooms = fc.sample(arbitraryVendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
   roomId: `vendor ${n}`,
   history,
   events: history.ledger.facts.map((event): RoomEvent => ({ ...event, id: `${n} ${event.id}` })),
@@ -74,7 +79,7 @@ const ledgers = [
     roomId,
     events: events
       .filter(isPossible)
-      .map((event) => (isFact(event) ? withTotals(event) : event))
+      .map((event) => (isFact(event) ? withStatistics(event) : event))
       .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tieOwnerChanges(event, index * 7 + n) : spreadOverDays(event))),
   })),
   ...simulatedRooms,
@@ -180,7 +185,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it('the views return the same owner as the API at the time of every event', async () => {
-    const sql = (await codeOf(page, 'AS certain'))
+    const sql = (await readCodeBlock(page, 'AS certain'))
       .replace(/SELECT TIMESTAMPTZ '.*?' AS moment/, 'SELECT DISTINCT room AS asked_room, occurred AS moment FROM events')
       .replace(/room = '.*?'/, 'room = asked_room')
       .replace('SELECT account, ', `SELECT room, ${epochMs('moment')}, event, account, `)
@@ -315,7 +320,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it("the views return the same figures for last month as the API's summary by owner", async () => {
-    const lastMonth = /WITH month AS[^;]*/.exec(await codeOf(page, 'in the last calendar week'))![0]
+    const lastMonth = /WITH month AS[^;]*/.exec(await readCodeBlock(page, 'in the last calendar week'))![0]
     const rows = query(
       freezeNow(`SELECT account, ${durationMs('hours * 3600')}, coins FROM (${lastMonth}) AS totals WHERE hours > 0 OR coins > 0`),
     )
@@ -327,7 +332,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it("the views return the same pay statement as the API's summary by owner and day", async () => {
-    const statement = (await codeOf('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
+    const statement = (await readCodeBlock('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
       .replace('2026-11-01', '2026-03-01')
       .replace('2026-11-30', '2026-03-31')
       .replace(/;\s*$/, '')
@@ -344,7 +349,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it('each remaining example query in the warehouse guide returns at least one row', async () => {
-    const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
+    const queries = (await readCodeBlock(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(freezeNow(sql)).length === 0)).toEqual([])
   })
 }
@@ -371,11 +376,11 @@ describe('the warehouse views', () => {
     await rm(directory, { recursive: true, force: true })
   })
   const startLoader = async (file: string, extraEnv: Readonly<Record<string, string>> = {}) => {
-    await writeFile(join(directory, file), await codeOf(page, `${file}:`))
-    return startForeign('sh', [file], { cwd: directory, env: { ...env, ...extraEnv } })
+    await writeFile(join(directory, file), await readCodeBlock(page, `${file}:`))
+    return startExternalProgram('sh', [file], { cwd: directory, env: { ...env, ...extraEnv } })
   }
 
-  needing(['curl', 'psql', 'initdb', 'postgres'], 'the views in PostgreSQL', () => {
+  withRequiredPrograms(['curl', 'psql', 'initdb', 'postgres'], 'the views in PostgreSQL', () => {
     describe('in PostgreSQL', () => {
       let postgres: Postgres
       beforeAll(async () => {
@@ -392,7 +397,7 @@ describe('the warehouse views', () => {
     })
   })
 
-  needing(['curl', 'duckdb'], 'the views in DuckDB', () => {
+  withRequiredPrograms(['curl', 'duckdb'], 'the views in DuckDB', () => {
     describe('in DuckDB', () => {
       const query = (sql: string) =>
         execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], {

@@ -1,10 +1,10 @@
 import { jsonEvent } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { isAll } from '../../support/random-cases.js'
+import { isFullTestRun } from '../../support/random-cases.js'
 import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
 
-const seed = Number(process.env['CHAOS_SEED'] ?? (isAll ? Date.now() % 1_000_000 : 48))
+const seed = Number(process.env['CHAOS_SEED'] ?? (isFullTestRun ? Date.now() % 1_000_000 : 48))
 const rounds = 4
 const interventionsPerRound = 6
 const createIds = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, index) => `${prefix}${index}`)
@@ -39,7 +39,7 @@ const outputInterventions: readonly Intervention[] = [
 
 const readResponses = (server: SharedServer, roomId: string) =>
   Promise.all([
-    server.findListed(roomId),
+    server.findListedRoom(roomId),
     ...['', '/history', '/owners'].map((path) => server.get(`/v1/rooms/${roomId}${path}`)),
     server.get(`/v1/events?after=start&roomId=${roomId}`).then(({ events }) => events.map(({ id }: { id: string }) => id)),
   ])
@@ -56,7 +56,9 @@ it(
       await server.create(roomId)
       await server.changeOwner(roomId, 'anna', 'owner0')
     }
-    const templates = new Map(await Promise.all(targets.map(async (roomId) => [roomId, await server.readFirst(`room-${roomId}`)] as const)))
+    const templates = new Map(
+      await Promise.all(targets.map(async (roomId) => [roomId, await server.readFirstEvent(`room-${roomId}`)] as const)),
+    )
     await server.waitForReadModels()
     const quietResponses = await Promise.all(quietRooms.map((roomId) => readResponses(server, roomId)))
     const affectedRooms = new Set<string>()
@@ -92,7 +94,7 @@ it(
       if (random() < 0.5) {
         await server.scavenge()
       }
-      await pick([async () => undefined, () => server.world.restart(), server.restartEmpty])()
+      await pick([async () => undefined, () => server.world.restart(), server.restartWithoutReadModels])()
 
       for (const roomId of busyRooms) {
         await server.expectOwner(roomId, to)

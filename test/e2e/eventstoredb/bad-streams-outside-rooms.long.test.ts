@@ -3,10 +3,16 @@ import { binaryEvent, jsonEvent, type EventData, type EventStoreDBClient } from 
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createApiClientEventMetadata } from '#ledger'
 import { deriveOperationId } from '../../../libs/ledger/src/operations/idempotency.js'
-import { createBody, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { startReceiver } from '../../support/receiver.js'
 import { startSharedServer, type SharedServer } from '../../support/shared-server.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 
 const longTimeout = { timeout: 20_000 }
 
@@ -58,7 +64,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     await expect.poll(async () => (await server.get(`/v1/erasures/${body.erasureId}`)).status, longTimeout).toBe('done')
   }
   const recordEndedLife = (roomId: string, owner: string): Promise<void> =>
-    sendCallbacks(server.world, createBody(roomId, owner, Date.now() - 9_000), destroyBody(roomId, Date.now() - 8_000))
+    sendCallbacks(server.world, buildCreateCallback(roomId, owner, Date.now() - 9_000), buildDestroyCallback(roomId, Date.now() - 8_000))
 
   it('starts a new ledger, and reports the affected streams in the status endpoint and the doctor command', async () => {
     expect((await server.get('/v1/audit/public-keys')).items).toHaveLength(1)
@@ -106,7 +112,7 @@ describe("the service, when non-room streams contain other programs' events", ()
   it('keeps signing and listing checkpoints', () =>
     withForeignEvents({ auditCheckpoints: ['CheckpointSigned'], restores: ['RestoreAcknowledged'] }, async () => {
       await server.create('signed')
-      expect(await verifyExportOf(server.world)).toMatchObject({ ok: true })
+      expect(await downloadAndVerifyExport(server.world)).toMatchObject({ ok: true })
       const { items } = await server.get('/v1/audit/checkpoints?limit=500')
       expect(items.filter(({ size }: { size: unknown }) => !Number.isInteger(size))).toEqual([])
       await server.get(`/v1/audit/proofs/consistency?from=${items.at(-1).size}&to=${items[0].size}`)
@@ -147,12 +153,12 @@ describe("the service, when non-room streams contain other programs' events", ()
 
   it.each(['erasures', 'erasuresOfHotel'])('exports at an earlier checkpoint after another program appends to %s', async (stream) => {
     await server.create(`before-${stream}`)
-    await verifyExportOf(server.world)
+    await downloadAndVerifyExport(server.world)
     const [{ size }] = (await server.get('/v1/audit/checkpoints')).items
 
     await appendForeignEvents(server.admin, { [stream]: ['ErasureRequested'] })
 
-    expect(await verifyExportOf(server.world, `?size=${size}`)).toMatchObject({ ok: true })
+    expect(await downloadAndVerifyExport(server.world, `?size=${size}`)).toMatchObject({ ok: true })
   })
 
   it('erases only the requested account', async () => {
@@ -171,7 +177,7 @@ describe("the service, when non-room streams contain other programs' events", ()
       await server.world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
       expect((await server.get('/v1/erasures')).items).toMatchObject([{ status: 'done', rooms: 1 }])
       expect((await server.get('/v1/rooms/untouched')).owner).toBe('anna')
-      expect(await verifyExportOf(server.world)).toMatchObject({ ok: true })
+      expect(await downloadAndVerifyExport(server.world)).toMatchObject({ ok: true })
     })
   })
 
@@ -189,7 +195,7 @@ describe("the service, when non-room streams contain other programs' events", ()
 
   it('keeps recording seats', () =>
     withForeignEvents({ 'onAir-first': ['SeatsChanged', 'PresenceChanged'] }, async () => {
-      await sendCallbacks(server.world, seatsBody('first', { 0: 'anna' }, Date.now()))
+      await sendCallbacks(server.world, buildSeatsCallback('first', { 0: 'anna' }, Date.now()))
       expect((await server.get('/v1/rooms/first/on-air')).items).toMatchObject([{ account: 'anna' }])
     }))
 
@@ -202,17 +208,17 @@ describe("the service, when non-room streams contain other programs' events", ()
       (await Array.fromAsync(server.admin.readAll())).filter(({ event }) => event?.streamId === stream).length
     const start = Date.now() - 20_000
     const bodies = [
-      createBody(roomId, 'anna', start),
-      seatsBody(roomId, { 0: 'anna', 1: 'ben' }, start + 1),
+      buildCreateCallback(roomId, 'anna', start),
+      buildSeatsCallback(roomId, { 0: 'anna', 1: 'ben' }, start + 1),
       // The member callback about carla is buffered, and is stored as a separate event once she takes a seat.
-      memberBody(roomId, 'Leave', ['anna', 'ben', 'carla', 'viewer'], start + 3),
-      seatsBody(roomId, { 2: 'carla' }, start + 2),
-      seatsBody(roomId, { 0: 'anna', 1: 'ben', 2: 'carla' }, start + 4),
+      buildMemberCallback(roomId, 'Leave', ['anna', 'ben', 'carla', 'viewer'], start + 3),
+      buildSeatsCallback(roomId, { 2: 'carla' }, start + 2),
+      buildSeatsCallback(roomId, { 0: 'anna', 1: 'ben', 2: 'carla' }, start + 4),
     ]
     await sendCallbacks(server.world, ...bodies)
     expect(await countEvents()).toBe(5)
     await hideEvents(stream)
-    await server.restartEmpty()
+    await server.restartWithoutReadModels()
     await expect
       .poll(() => server.get('/v1/status'), longTimeout)
       .toMatchObject({
@@ -222,13 +228,17 @@ describe("the service, when non-room streams contain other programs' events", ()
     await sendCallbacks(server.world, ...bodies)
     expect(await countEvents()).toBe(5)
 
-    await sendCallbacks(server.world, seatsBody(roomId, { 0: null }, start + 5), memberBody(roomId, 'Enter', ['anna'], start + 6))
+    await sendCallbacks(
+      server.world,
+      buildSeatsCallback(roomId, { 0: null }, start + 5),
+      buildMemberCallback(roomId, 'Enter', ['anna'], start + 6),
+    )
     expect(await countEvents()).toBe(7)
   })
 
   it('restarts without its read models, and reports the same streams', async () => {
     const streams = await listReportedStreams()
-    await server.restartEmpty()
+    await server.restartWithoutReadModels()
     expect(await listReportedStreams()).toEqual(streams)
     await server.world.anonymous.get('/health/ready').expect(200)
   })

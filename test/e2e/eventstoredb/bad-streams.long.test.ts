@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { getReadModelFilePath } from '#index/derived'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { createTestReceiver, today } from '../../../libs/ledger/test/callbacks/receiver.js'
-import { createBody } from '../../support/on-air-steps.js'
+import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
 import { eventually } from '../../support/world.js'
 
@@ -67,7 +67,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       const room = await server.get(`/v1/rooms/${roomId}`)
       const { cursor: before } = await server.get('/v1/events?after=now')
 
-      await server.admin.appendToStream(`room-${roomId}`, foreignEvents[name]!(await server.readFirst(`room-${roomId}`)))
+      await server.admin.appendToStream(`room-${roomId}`, foreignEvents[name]!(await server.readFirstEvent(`room-${roomId}`)))
 
       await server.expectProblems(roomId, ['foreign-events'])
       await expectProjectionsToCatchUp()
@@ -91,9 +91,9 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
 
     const headers = { Authorization: `Bearer ${server.world.secret}` }
     const download = async (path: string): Promise<string> => (await fetch(server.world.url + path, { headers })).text()
-    await writeFile(join(server.world.folder, 'public.pem'), await download('/v1/audit/public-key'))
+    await writeFile(join(server.world.directory, 'public.pem'), await download('/v1/audit/public-key'))
     for (const query of ['', '?roomId=foreign3', '?account=anna']) {
-      await writeFile(join(server.world.folder, 'export.ndjson'), await download(`/v1/audit/export${query}`))
+      await writeFile(join(server.world.directory, 'export.ndjson'), await download(`/v1/audit/export${query}`))
       expect(await server.runCommand('verify', 'export.ndjson', '--key', 'public.pem')).toMatchObject({ code: 0 })
     }
     expect(await download('/v1/audit/export?format=csv')).toContain('foreign12')
@@ -118,7 +118,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     const { cursor } = await server.get('/v1/events?after=now')
     await server.admin.setStreamMetadata('room-locked', { acl: { readRoles: ['$admins'], writeRoles: ['$admins'] } })
     await server.expectProblems('locked', ['access-denied'])
-    await server.restartEmpty()
+    await server.restartWithoutReadModels()
 
     await server.changeOwner('locked', 'anna', 'ben')
     await server.expectProblems('locked', ['access-denied'])
@@ -146,7 +146,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       throw error
     }
     const { receive } = createTestReceiver({ ...store, append: (...args) => store.append(...args).catch(liftAcl) })
-    const body = createBody('briefly', 'anna', Date.parse(today))
+    const body = buildCreateCallback('briefly', 'anna', Date.parse(today))
 
     const receipt = await receive({ command: body.CallbackCommand, body: JSON.stringify(body), receivedFrom: '127.0.0.1' })
 
@@ -212,7 +212,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     // After the first metadata write, the server sets $tb to the next revision, so a second write is needed.
     await eventually(async () => {
       await server.admin.setStreamMetadata('room-undone', {})
-      return (await server.findListed('undone')) !== undefined
+      return (await server.findListedRoom('undone')) !== undefined
     })
     await server.expectProblems('undone', [])
   })
@@ -235,7 +235,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       await server.expectProblems(roomId, [kind])
       const { items } = await server.get('/v1/audit/anomalies?kind=events-missing')
       expect(items).toContainEqual(expect.objectContaining({ roomId, missing: 2 }))
-      await server.restartEmpty()
+      await server.restartWithoutReadModels()
       for (const callback of callbacks) {
         await server.world.callback(callback).expect(200)
       }
@@ -290,7 +290,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
 
   it('reports the stream and position of an event that it cannot index, and indexes the other rooms', async () => {
     await server.create('newer')
-    const { type, data, metadata } = await server.readFirst('room-newer')
+    const { type, data, metadata } = await server.readFirstEvent('room-newer')
     const event = jsonEvent({ type, data, metadata: { ...metadata, schema: 2 } })
     const position = String((await server.admin.appendToStream('room-newer', event)).position!.commit)
 
@@ -308,7 +308,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   })
 
   it('reports the stream and position at which the Merkle tree is stuck, until it can be updated again', async () => {
-    using db = new DatabaseSync(getReadModelFilePath(server.world.folder, 'audit'), { timeout: 5_000 })
+    using db = new DatabaseSync(getReadModelFilePath(server.world.directory, 'audit'), { timeout: 5_000 })
     await server.waitForReadModels()
     db.exec(`CREATE TRIGGER fail BEFORE UPDATE ON tree BEGIN SELECT RAISE(ABORT, 'The disk is broken'); END`)
     await server.create('unaudited')

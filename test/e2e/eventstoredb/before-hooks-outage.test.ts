@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double } from '../../double/index.js'
 import { startReceiver } from '../../support/receiver.js'
-import { readServer } from '../../support/test-store.js'
+import { readServerEvents } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const command = 'Live.CallbackBeforeSendGift'
@@ -28,7 +28,7 @@ describe('the service, while EventStoreDB is failing', () => {
 
   const sendGift = (roomId: string) => world.callback({ CallbackCommand: command, RoomId: roomId }).expect(200, decline)
   const countStored = async (roomId: string): Promise<number> => {
-    const events = await readServer(double.url, 'callbackKept-')
+    const events = await readServerEvents(double.url, 'callbackKept-')
     return events.filter(({ metadata }) => JSON.stringify(metadata['callback']).includes(roomId)).length
   }
 

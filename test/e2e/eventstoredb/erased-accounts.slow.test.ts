@@ -8,9 +8,9 @@ import { openStore } from '#ledger/open'
 import { migrateLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { eventually } from '../../support/eventually.js'
-import { filesWith } from '../../support/files-with.js'
+import { findFilesContaining } from '../../support/file-search.js'
 import { startReceiver } from '../../support/receiver.js'
-import { callWith, settingsFor } from '../../support/settings-for.js'
+import { createApiCaller, buildTestSettings } from '../../support/test-settings.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** These account names appear nowhere else in a ledger, not even as part of a word. */
@@ -24,8 +24,8 @@ describe('erasing an account from a store that several instances share', () => {
   let eventTime = Date.now() - 3_600_000
   const start = (store = world.store.env) =>
     startService({
-      ...settingsFor(directory, world.sandbox.url),
-      API_KEYS_FILE: join(world.folder, 'keys.json'),
+      ...buildTestSettings(directory, world.sandbox.url),
+      API_KEYS_FILE: join(world.directory, 'keys.json'),
       LOG_LEVEL: 'fatal',
       DELIVERY_ALLOW: '127.0.0.1',
       ...store,
@@ -38,7 +38,7 @@ describe('erasing an account from a store that several instances share', () => {
     await sendCallback('AfterDestroyRoom', { RoomId: roomId, EventType: 'DestroyByUser', Operator_Account: owner })
   }
   const erase = (account: string) => world.api('post', '/v1/erasures').send({ account, reason: 'Asked for' }).expect(202)
-  const getFromOtherInstance = async (path: string) => (await callWith(world.secret)(`${otherInstance.url}${path}`, 'GET')).body
+  const getFromOtherInstance = async (path: string) => (await createApiCaller(world.secret)(`${otherInstance.url}${path}`, 'GET')).body
   const getAllViews = (roomId: string) =>
     Promise.all(
       ['', '/history', '/owners']
@@ -73,16 +73,16 @@ describe('erasing an account from a store that several instances share', () => {
     expect(responses).toContain('erased:1')
     expect(await getFromOtherInstance(`/v1/rooms/live_${ann}`)).toMatchObject({ status: 404 })
     expect(await getFromOtherInstance('/v1/rooms/live_erased:1/owners')).toMatchObject({ items: [{ to: 'erased:1' }] })
-    await eventually(() => filesWith(directory, ann).length === 0)
+    await eventually(() => findFilesContaining(directory, ann).length === 0)
   })
 
   it('applies the erasure at startup on an instance that was stopped', async () => {
     await otherInstance.stop()
-    expect(filesWith(directory, bea)).not.toEqual([])
+    expect(findFilesContaining(directory, bea)).not.toEqual([])
     await erase(bea)
     otherInstance = await start()
     expect(JSON.stringify(await getAllViews('of-5-p'))).not.toContain(bea)
-    await eventually(() => filesWith(directory, bea).length === 0)
+    await eventually(() => findFilesContaining(directory, bea).length === 0)
   })
 
   it('treats a later callback with the account as new data and keeps the old events erased', async () => {
@@ -125,7 +125,7 @@ describe('erasing an account from a store that several instances share', () => {
     const { difference } = await migrateLog(from.store, to.store, (_step, _total, work) => work(() => undefined))
     await Promise.all([from.store.close(), to.store.close()])
     expect(difference).toBeUndefined()
-    expect([...filesWith(directory, ann), ...filesWith(directory, bea)]).toEqual([])
+    expect([...findFilesContaining(directory, ann), ...findFilesContaining(directory, bea)]).toEqual([])
 
     otherInstance = await start({ EVENT_STORE_URL: `sqlite:${path}` })
     await eventually(async () => (await getFromOtherInstance('/v1/rooms')).items.length === before[0].items.length)

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { ANY, binaryEvent, EventStoreDBClient, jsonEvent, type JSONType } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('erasing an account on an EventStoreDB server that is shared with other programs', () => {
@@ -75,7 +75,7 @@ describe('erasing an account on an EventStoreDB server that is shared with other
       expect(toText(feed)).not.toContain(account)
       const notice = { data: { erasureId, cursors: [expect.any(String), expect.any(String)] } }
       expect(feed.filter(({ type }) => type === 'room-ledger.SubjectErased')).toMatchObject([notice, notice])
-      expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
+      expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
     })
   })
 
@@ -103,7 +103,7 @@ describe('erasing an account on an EventStoreDB server that is shared with other
     const { erasureId } = (await erase(account).expect(202)).body
     await eventually(async () => (await world.api('get', `/v1/erasures/${erasureId}`).expect(200)).body.status === 'done')
     expect(toText(await world.store.events('room-'))).not.toContain(account)
-    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
+    expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
   })
 
   it('completes an unfinished erasure that an earlier release recorded in plain text', async () => {

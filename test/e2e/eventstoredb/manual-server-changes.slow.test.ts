@@ -1,17 +1,17 @@
 import { ANY, EventStoreDBClient } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 /** An administrator of the server changes the ledger's streams and projections while the service runs. */
 describe('the service, after a manual change on the EventStoreDB server', () => {
   let world: World
   let admin: EventStoreDBClient
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' }, {}, 'eventstoredb')
     admin = EventStoreDBClient.connectionString(world.store.url)
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(async () => {
     await admin.dispose()
@@ -37,7 +37,7 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     await eventually(() => findListedRoom('deleted'))
 
     await admin.tombstoneStream('room-deleted', { expectedRevision: ANY })
-    await steps.giveTo('other', 'ben').set('Prefer', 'wait=10').expect(200)
+    await steps.changeOwner('other', 'ben').set('Prefer', 'wait=10').expect(200)
 
     expect(
       await eventually(
@@ -53,9 +53,9 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
       )
     }
     const size = await getSignedSize()
-    await steps.giveTo('other', 'carla').set('Prefer', 'wait=10').expect(200)
+    await steps.changeOwner('other', 'carla').set('Prefer', 'wait=10').expect(200)
     await eventually(async () => (await getSignedSize()) > size)
-    expect((await steps.giveTo('deleted', 'ben')).body.type).toMatch(/room-record-deleted$/)
+    expect((await steps.changeOwner('deleted', 'ben')).body.type).toMatch(/room-record-deleted$/)
 
     // The store can no longer append to the room's stream, so the whole callback is quarantined.
     await world.callback(buildOwnerCallback('deleted', 'dora')).expect(200)
@@ -87,7 +87,7 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
       () => findListedRoom(roomId),
       (room) => room?.owner === 'carla',
     )
-    expect((await steps.owners(roomId)).items.at(-1).to).toBe('carla')
+    expect((await steps.getOwners(roomId)).items.at(-1).to).toBe('carla')
     const anomalies = (await world.api('get', `/v1/audit/anomalies?roomId=${roomId}&kind=events-missing`).expect(200)).body.items
     expect(anomalies).toMatchObject([{ missing: expect.any(Number) as number }])
   })
@@ -121,7 +121,7 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     }
     await expect.poll(stopAndGetStatus).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
     await steps
-      .giveTo('other', name === 'owner-trail' ? 'dora' : 'eve')
+      .changeOwner('other', name === 'owner-trail' ? 'dora' : 'eve')
       .set('Prefer', 'wait=10')
       .expect(200)
     await eventually(getProjections, (items) =>

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createBody, describePeriods, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import { buildCreateCallback, describePeriods, buildMemberCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const start = Date.now() - 3_600_000
@@ -19,17 +19,17 @@ describe('on-air recording on two instances', () => {
   })
 
   it('records a buffered member callback after the other instance receives a delayed seat callback', async () => {
-    await sendCallbacks(first, createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben'], minute(9)))
-    await sendCallbacks(second, seatsBody('late', { 1: 'ben' }, minute(2)))
+    await sendCallbacks(first, buildCreateCallback('late', 'anna', minute(0)), buildMemberCallback('late', 'Leave', ['ben'], minute(9)))
+    await sendCallbacks(second, buildSeatsCallback('late', { 1: 'ben' }, minute(2)))
 
     await eventually(async () => (await describePeriods(first, 'late', start)).join() === 'ben 2-9 offline')
   })
 
   it('records a callback once if both instances receive it', async () => {
     const bodies = [
-      createBody('twice', 'anna', minute(0)),
-      seatsBody('twice', { 0: 'anna' }, minute(1)),
-      memberBody('twice', 'Leave', ['anna'], minute(2)),
+      buildCreateCallback('twice', 'anna', minute(0)),
+      buildSeatsCallback('twice', { 0: 'anna' }, minute(1)),
+      buildMemberCallback('twice', 'Leave', ['anna'], minute(2)),
     ]
 
     await Promise.all([sendCallbacks(first, ...bodies), sendCallbacks(second, ...bodies)])

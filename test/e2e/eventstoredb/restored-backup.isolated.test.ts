@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('a running service whose EventStoreDB is restored from an older backup', () => {
@@ -8,14 +8,14 @@ describe('a running service whose EventStoreDB is restored from an older backup'
   afterAll(() => world.close())
 
   it('serves the remaining data, stops signing checkpoints, and records new callbacks', async () => {
-    const steps = stepsIn(world)
+    const steps = createRoomSteps(world)
     const get = async (path: string) => world.api('get', path)
     const listRoomIds = async () => (await get('/v1/rooms?sort=roomId')).body.items.map(({ roomId }: { roomId: string }) => roomId)
     const getStatus = async () => (await get('/v1/status')).body
     await steps.create('kept').set('Prefer', 'wait=10').expect(200)
-    await steps.owners('kept')
+    await steps.getOwners('kept')
     const restore = world.store.double!.backUp()
-    await steps.giveTo('kept', 'ben').set('Prefer', 'wait=10').expect(200)
+    await steps.changeOwner('kept', 'ben').set('Prefer', 'wait=10').expect(200)
     await steps.create('lost').set('Prefer', 'wait=10').expect(200)
     await eventually(listRoomIds, (ids) => ids.length === 2)
     const { checkpoint: before } = await eventually(getStatus, ({ checkpoint }) => checkpoint.last?.size >= 9)
@@ -23,14 +23,14 @@ describe('a running service whose EventStoreDB is restored from an older backup'
     await restore()
 
     await eventually(listRoomIds, (ids) => ids.length === 1)
-    expect((await steps.room('kept')).owner).toBe('anna')
+    expect((await steps.getRoom('kept')).owner).toBe('anna')
     expect((await get('/v1/rooms/lost')).status).toBe(404)
     const { checkpoint } = await eventually(getStatus, (current) => current.checkpoint.refused !== null)
     expect(checkpoint.refused).toMatch(/has a checkpoint of \d+ events.*restored backup/)
     expect(Number(/checkpoint of (\d+)/.exec(checkpoint.refused)![1])).toBeGreaterThanOrEqual(before.last.size)
-    await steps.giveTo('kept', 'carla').set('Prefer', 'wait=10').expect(200)
+    await steps.changeOwner('kept', 'carla').set('Prefer', 'wait=10').expect(200)
     // The vendor was not restored, so its callback names ben as the previous owner.
-    expect((await steps.owners('kept')).items).toMatchObject([{ to: 'anna' }, { to: 'ben', link: 'inferred' }, { to: 'carla' }])
+    expect((await steps.getOwners('kept')).items).toMatchObject([{ to: 'anna' }, { to: 'ben', link: 'inferred' }, { to: 'carla' }])
     await eventually(async () => (await get('/v1/rooms?owner=carla')).body.items.length === 1)
   })
 })

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { auditStepsIn } from '../../support/audit-steps.js'
-import { stepsIn } from '../../support/steps.js'
+import { createAuditSteps } from '../../support/audit-steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually } from '../../support/world.js'
 
 type Intervention = (client: EventStoreDBClient) => Promise<unknown>
@@ -17,12 +17,12 @@ const hardDelete: Intervention = (client) => client.tombstoneStream('room-damage
 const setUp = async (intervene: Intervention) => {
   const world = await createWorld({}, {}, 'eventstoredb')
   onTestFinished(() => world.close())
-  const steps = stepsIn(world)
-  const audit = auditStepsIn(world)
+  const steps = createRoomSteps(world)
+  const audit = createAuditSteps(world)
   await steps.create('intact').set('Prefer', 'wait=10').expect(200)
   const beforeDamagedRoom = await audit.signCheckpoint()
   await steps.create('damaged').set('Prefer', 'wait=10').expect(200)
-  await steps.giveTo('damaged', 'ben').set('Prefer', 'wait=10').expect(200)
+  await steps.changeOwner('damaged', 'ben').set('Prefer', 'wait=10').expect(200)
   const beforeScavenge = await audit.signCheckpoint()
 
   const scavengeAfter = async (intervention: Intervention): Promise<void> => {
@@ -31,7 +31,7 @@ const setUp = async (intervene: Intervention) => {
     world.store.double!.scavenge()
   }
   await scavengeAfter(intervene)
-  const restartWithEmptyCache = (env = {}) => world.restart(env, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
+  const restartWithEmptyCache = (env = {}) => world.restart(env, () => rmSync(join(world.directory, 'derived'), { recursive: true }))
   return { world, steps, audit, beforeDamagedRoom, beforeScavenge, scavengeAfter, restartWithEmptyCache }
 }
 
@@ -56,7 +56,10 @@ describe.each<[string, Intervention, RegExp]>([
       stdout: expect.stringContaining('has lost events in other streams'),
     })
     expect(await audit.download('/v1/audit/export?format=csv')).toEqual({ status: 200, text: namesMissingEvents })
-    expect(await audit.readiness()).toMatchObject({ signing: 'inconsistent', problem: expect.stringContaining('missing from the store') })
+    expect(await audit.getAuditReadiness()).toMatchObject({
+      signing: 'inconsistent',
+      problem: expect.stringContaining('missing from the store'),
+    })
     expect((await world.api('get', '/v1/status')).body.checkpoint.missingEvents).toMatchObject([{ stream: 'room-damaged', from: 0 }])
     expect(await audit.run(['doctor'])).toMatchObject({ code: 1, stdout: namesMissingEvents })
   })
@@ -80,7 +83,7 @@ describe.each<[string, Intervention, RegExp]>([
     }
     expect(await audit.verify('', beforeDamagedRoom)).toMatchObject({ code: 0 })
     expect(await audit.verify('', beforeScavenge)).toMatchObject({ code: 1, stdout: expect.stringContaining('deleted by mistake') })
-    expect(await audit.readiness()).toMatchObject({ signing: 'ok' })
+    expect(await audit.getAuditReadiness()).toMatchObject({ signing: 'ok' })
     expect((await audit.run(['doctor'])).stdout).toMatch(/^ok +audit log/m)
   })
 })
@@ -96,7 +99,7 @@ describe('an EventStoreDB scavenge', () => {
   it('is detected even if nobody calls the audit API', async () => {
     const { audit } = await setUp(softDelete)
 
-    expect(await eventually(audit.readiness, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
+    expect(await eventually(audit.getAuditReadiness, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
   })
 
   it('does not cause recent events to be left out of the export, even if no checkpoint covers them yet', async () => {
@@ -123,7 +126,7 @@ describe('an EventStoreDB scavenge', () => {
     const { world, steps, audit, restartWithEmptyCache } = await setUp(limitToTwo)
     const server = await startDouble()
     onTestFinished(() => server.close())
-    const target = engine === 'sqlite' ? `sqlite:${join(world.folder, 'copy.db')}` : server.url
+    const target = engine === 'sqlite' ? `sqlite:${join(world.directory, 'copy.db')}` : server.url
     const migrate = () => audit.run(['migrate', '--from', world.store.url, '--to', target])
     expect(await migrate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/of room-damaged.*POST \/v1\/audit\/restores/) })
     await audit.acknowledge('limited by mistake').expect(201)
@@ -134,8 +137,8 @@ describe('an EventStoreDB scavenge', () => {
     })
 
     await restartWithEmptyCache({ EVENT_STORE_URL: target })
-    await steps.giveTo('damaged', 'carla').set('Prefer', 'wait=10').expect(200)
-    expect((await steps.owners('damaged')).items.at(-1)).toMatchObject({ to: 'carla' })
+    await steps.changeOwner('damaged', 'carla').set('Prefer', 'wait=10').expect(200)
+    expect((await steps.getOwners('damaged')).items.at(-1)).toMatchObject({ to: 'carla' })
     expect(await audit.verify('', beforeMigration)).toMatchObject({ code: 0, stdout: expect.stringContaining('permanently missing') })
     expect(await audit.verify('roomId=damaged')).toMatchObject({ code: 0 })
     // Return to the original store, so that the service does not lose its server when the test ends.

@@ -15,7 +15,7 @@ describe('the guide to subscribing to EventStoreDB', () => {
       file: 'follow-store.mjs',
       command: process.execPath,
       env: { EVENT_STORE_URL: world.store.url },
-      handled: createEventIdReader('store.db'),
+      readHandledIds: createEventIdReader('store.db'),
       keepsCopies: true,
     }))
 })

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double, type DoubleOptions } from '../../double/index.js'
-import { keyForTests } from '../../support/audit-key.js'
+import { ensureTestSigningKey } from '../../support/audit-key.js'
 import { eventually } from '../../support/eventually.js'
-import { serve, urlOf, type Program } from '../../support/program.js'
-import { writeKey } from '../../support/settings-for.js'
+import { serve, waitForUrl, type Program } from '../../support/program.js'
+import { writeKey } from '../../support/test-settings.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
 /** The longest time from the start of the process to its exit, in milliseconds, including module loading. */
@@ -85,7 +85,7 @@ describe('a service that starts with an unusable EventStoreDB', () => {
       PORT: '0',
       DATA_DIR: cwd,
       EVENT_STORE_URL: withHostName(url),
-      AUDIT_SIGNING_KEY_FILE: keyForTests(),
+      AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey(),
       LIVE_BASE_URL: 'http://127.0.0.1:1',
       LIVE_SDK_APP_ID: String(sdkAppId),
       LIVE_ADMIN_ACCOUNT: adminAccount,
@@ -208,7 +208,7 @@ describe('a service that starts with an unusable EventStoreDB', () => {
       /EVENT_STORE_URL: .*the server is not responding.*Waiting for the store to become available\n$/.test(program.stderr()),
     )
     await server.start()
-    expect((await fetch(`${await urlOf(program)}/health/ready`)).status).toBe(200)
+    expect((await fetch(`${await waitForUrl(program)}/health/ready`)).status).toBe(200)
     expect(program.stderr().trimEnd().split('\n')).toHaveLength(1)
   })
 })

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { onAirEventTypes, roomEventTypes } from '#room'
 import { readFeedSchemas } from '../../support/feed-schemas.js'
-import { stepsIn, vendorApi } from '../../support/steps.js'
+import { createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 interface Event extends Record<string, unknown> {
@@ -31,7 +31,7 @@ const info = {
 
 /** Produces every event type, through commands, callbacks, reconciliation checks, and an erasure. */
 const produceAllEventTypes = async (world: World): Promise<void> => {
-  const steps = stepsIn(world)
+  const steps = createRoomSteps(world)
   const sendCallback = (event: string, overrides: object) =>
     world
       .callback({
@@ -49,28 +49,28 @@ const produceAllEventTypes = async (world: World): Promise<void> => {
     .set('On-Behalf-Of', 'Zoë')
     .expect(200)
   await steps.update(roomId, { roomName: 'Second', notice: 'Welcome', takeSeatMode: 'ApplyToTake' })
-  await steps.giveTo(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
+  await steps.changeOwner(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
   await sendCallback('SetMetadata', { Metadata: [{ Key: '__proto__', Value: 'b' }] })
   await sendCallback('DelMetadata', { Keys: ['__proto__'] })
   await sendCallback('ModifyAdmin', { Admin_Account: [144115216631667826n.toString(), 'carl'], opType: 'add' })
   await steps.destroy(roomId).set('Prefer', 'wait=10').expect(200)
   // The vendor rejects this command.
-  await steps.giveTo(`${prefix}-absent`, 'ben').expect(404)
+  await steps.changeOwner(`${prefix}-absent`, 'ben').expect(404)
   // These commands get no clear response: one for a room that exists, and one for a room that never did.
   await steps.create(`${prefix}-lost`).set('Prefer', 'wait=10').expect(200)
-  await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApi) })
+  await steps.setFaults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApiByCommand) })
   const unclearResponses = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
-  await steps.faults()
+  await steps.setFaults()
   for (const { body } of unclearResponses) {
-    await steps.ended(body.operationId)
+    await steps.waitForOutcome(body.operationId)
   }
   // The room changes owner and is then destroyed, both without a callback.
-  await steps.faults({ drop: 1 })
-  await steps.act('transferOwner', `${prefix}-lost`, { newOwner: erasedAccount })
+  await steps.setFaults({ drop: 1 })
+  await steps.actAtVendor('transferOwner', `${prefix}-lost`, { newOwner: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
-  await steps.act('dissolve', `${prefix}-lost`, { account: erasedAccount })
+  await steps.actAtVendor('dissolve', `${prefix}-lost`, { account: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
-  await steps.faults()
+  await steps.setFaults()
   await world.api('post', '/v1/erasures').send({ account: erasedAccount, reason: 'asked for' }).expect(202)
 }
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { keyEntry } from '../../support/keys-file.js'
+import { buildKeyEntry } from '../../support/keys-file.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 import { join } from 'node:path'
 import { writeFile } from 'node:fs/promises'
@@ -9,10 +9,10 @@ describe('the feed API', () => {
   beforeAll(async () => {
     world = await createWorld()
     await useKeys([
-      keyEntry('analytics', ['events:read']),
-      keyEntry('warehouse', ['events:read']),
-      keyEntry('operator', ['events:read', 'admin']),
-      keyEntry('admin-alone', ['admin']),
+      buildKeyEntry('analytics', ['events:read']),
+      buildKeyEntry('warehouse', ['events:read']),
+      buildKeyEntry('operator', ['events:read', 'admin']),
+      buildKeyEntry('admin-alone', ['admin']),
     ])
     for (const roomId of ['owned-1', 'owned-2', 'owned-3']) {
       await changeOwner(roomId)
@@ -20,7 +20,7 @@ describe('the feed API', () => {
   })
   afterAll(() => world.close())
   const useKeys = async (keys: readonly object[]) => {
-    const file = join(world.folder, 'owners.json')
+    const file = join(world.directory, 'owners.json')
     await writeFile(file, JSON.stringify(keys))
     await world.restart({ API_KEYS_FILE: file })
   }
@@ -70,9 +70,9 @@ describe('the feed API', () => {
   it("keeps an API key's consumers when the key's secret is rotated", async () => {
     await callWithKey('analytics', 'put', '/kept').send({ from: 'start' }).expect(201)
     await useKeys([
-      keyEntry('new-secret', ['events:read'], 'analytics'),
-      keyEntry('warehouse', ['events:read']),
-      keyEntry('operator', ['events:read', 'admin']),
+      buildKeyEntry('new-secret', ['events:read'], 'analytics'),
+      buildKeyEntry('warehouse', ['events:read']),
+      buildKeyEntry('operator', ['events:read', 'admin']),
     ])
     await callWithKey('new-secret', 'get', '/kept').expect(200)
   })

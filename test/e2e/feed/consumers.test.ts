@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 interface Event {
@@ -30,7 +30,7 @@ describe('the API for named consumers', () => {
     )
   const ack = (name: string, cursor: unknown) => world.api('post', `/v1/consumers/${name}/ack`).send({ cursor } as object)
   /** Sends a command that changes nothing at the vendor and writes two events: a request and its rejection. */
-  const recordTwoEvents = (roomId: string) => stepsIn(world).giveTo(roomId, 'bob').expect(404)
+  const recordTwoEvents = (roomId: string) => createRoomSteps(world).changeOwner(roomId, 'bob').expect(404)
   const getLastCursor = async () => (await world.api('get', '/v1/events?after=now')).body.cursor as string
   const problem = (type: string) => ({ type: `/problems/${type}` })
 

@@ -142,7 +142,7 @@ describe('streaming the feed', () => {
     await changeOwner('feed-live-other', 2)
     await changeOwner('feed-live', 3)
     await eventually(() => messages.length === 2)
-    connection.cut()
+    connection.disconnect()
     expect(parseOwners(messages)).toEqual(['owner-1', 'owner-3'])
     expect(messages[0]).toMatchObject({ id: JSON.parse(messages[0]!.data).cursor, event: 'room-ledger.OwnerChanged' })
     expect((await get(`after=${messages[0]!.id}&roomId=feed-live`)).body.events).toEqual([JSON.parse(messages[1]!.data)])
@@ -156,13 +156,13 @@ describe('streaming the feed', () => {
     const before: SseMessage[] = []
     const connection = await open(`after=${cursor}`, before)
     await eventually(() => before.length === 3)
-    connection.cut()
+    connection.disconnect()
     const after: SseMessage[] = []
     await world.restart()
     await changeOwner('feed-resumed', 4)
     const resumedConnection = await open(`after=start`, after, before[1]!.id)
     await eventually(() => after.length === 2)
-    resumedConnection.cut()
+    resumedConnection.disconnect()
     expect(parseOwners(after)).toEqual(['owner-3', 'owner-4'])
   })
 

@@ -71,7 +71,7 @@ describe('the access policy', () => {
     expect(listProtectedRoutes().filter((route) => getRequiredScope(route) === undefined)).toEqual([])
     const getKeyWithout = (requiredScope?: string) => `all-but-${requiredScope?.replaceAll(' ', '-')}`
     const file = await writeKeysFile(
-      world.folder,
+      world.directory,
       Object.fromEntries(
         requiredScopes.map(([requiredScope]) => [
           getKeyWithout(requiredScope),

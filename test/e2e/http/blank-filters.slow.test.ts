@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 interface Parameter {
@@ -27,7 +27,7 @@ describe('a blank query parameter', () => {
 
   beforeAll(async () => {
     world = await createWorld()
-    const steps = stepsIn(world)
+    const steps = createRoomSteps(world)
     const { body: operation } = await steps.create('blank').set('Prefer', 'wait=10').set('On-Behalf-Of', 'pat').expect(200)
     const { body: destroy } = await steps.destroy('blank').set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/blank').send({})
@@ -105,7 +105,7 @@ describe('a blank query parameter', () => {
   })
 
   it('is stored as an empty string when it is the reason parameter of a command', async () => {
-    await stepsIn(world).prepare('destroy-room', 'blank-reason')
+    await createRoomSteps(world).prepare('destroy-room', 'blank-reason')
     const { body } = await world.api('delete', '/v1/rooms/blank-reason?reason=')
     expect(body.reason).toBe('')
   })

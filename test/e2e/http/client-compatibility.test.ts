@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('the API, given input that real clients send', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
-    await stepsIn(world).prepare('change-owner', 'written')
+    await createRoomSteps(world).prepare('change-owner', 'written')
   })
   afterAll(() => world.close())
   const get = (path: string) => world.api('get', path)

@@ -1,15 +1,15 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the API, given conditional and Prefer headers', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
-  afterEach(() => steps.faults())
+  afterEach(() => steps.setFaults())
   afterAll(() => world.close())
   const getRoom = (roomId: string, ifNoneMatch?: string) => {
     const request = world.api('get', `/v1/rooms/${roomId}`)
@@ -20,7 +20,7 @@ describe('the API, given conditional and Prefer headers', () => {
     if ((await getRoom(roomId)).status === 404) {
       await steps.prepare('change-owner', roomId)
     }
-    return (await steps.room(roomId)).owner === 'ben' ? 'carla' : 'ben'
+    return (await steps.getRoom(roomId)).owner === 'ben' ? 'carla' : 'ben'
   }
   const getEtag = async (roomId: string): Promise<string> => (await getRoom(roomId).expect(200)).headers['etag']!
 
@@ -28,7 +28,7 @@ describe('the API, given conditional and Prefer headers', () => {
     await steps.prepare('change-owner', 'listed')
     const listRooms = async (ifNoneMatch = '') =>
       world.api('get', `/v1/rooms?q=listed&minPosition=${(await getRoom('listed')).body.position}`).set('If-None-Match', ifNoneMatch)
-    await steps.giveTo('listed', 'ben').set('Prefer', 'wait=30').expect(200)
+    await steps.changeOwner('listed', 'ben').set('Prefer', 'wait=30').expect(200)
     const stableList = await eventually(
       listRooms,
       ({ body }) => body.indexLag === undefined && body.items[0].pendingOperations.length === 0,
@@ -42,9 +42,9 @@ describe('the API, given conditional and Prefer headers', () => {
         ({ body }) => body.indexLag === undefined,
       ),
     ).toMatchObject({ status: 304, headers: { etag } })
-    await steps.giveTo('listed', 'carla').set('If-Match', etag).expect(412)
+    await steps.changeOwner('listed', 'carla').set('If-Match', etag).expect(412)
 
-    await steps.giveTo('listed', 'carla').set('Prefer', 'wait=30').expect(200)
+    await steps.changeOwner('listed', 'carla').set('Prefer', 'wait=30').expect(200)
     expect(await listRooms(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
   })
 
@@ -55,8 +55,8 @@ describe('the API, given conditional and Prefer headers', () => {
     await getRoom('open', idleEtag).expect(304)
 
     // Neither a callback nor a reconciliation check may add a fact in the meantime.
-    await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
-    await steps.giveTo('open', 'ben').expect(202)
+    await steps.setFaults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
+    await steps.changeOwner('open', 'ben').expect(202)
     const response = await getRoom('open', idleEtag).expect(200)
     const onePendingEtag = response.headers['etag']!
     expect(response.body.pendingOperations).toHaveLength(1)
@@ -120,7 +120,7 @@ describe('the API, given conditional and Prefer headers', () => {
   ])('returns $2 when If-Match is $0', async (_, buildHeader, status) => {
     const newOwner = await pickNextOwner('matched')
     await steps
-      .giveTo('matched', newOwner)
+      .changeOwner('matched', newOwner)
       .set('If-Match', buildHeader(await getEtag('matched')))
       .set('Prefer', 'wait=10')
       .expect(status)
@@ -136,7 +136,7 @@ describe('the API, given conditional and Prefer headers', () => {
     ['wait=3600', 'wait=30'],
   ])('honors "Prefer: %s" and reports %s as applied', async (prefer, applied) => {
     const response = await steps
-      .giveTo('preferred', await pickNextOwner('preferred'))
+      .changeOwner('preferred', await pickNextOwner('preferred'))
       .set('Prefer', prefer)
       .expect(200)
     expect(response.headers['preference-applied']).toBe(applied)
@@ -153,10 +153,10 @@ describe('the API, given conditional and Prefer headers', () => {
     ['respond-async, wait=0', 'respond-async, wait=0'],
   ])('does not reject a request because of Prefer: %s', async (prefer, applied) => {
     const newOwner = await pickNextOwner('unhonoured')
-    await steps.faults({ drop: 1 })
-    const response = await steps.giveTo('unhonoured', newOwner).set('Prefer', prefer).expect(202)
+    await steps.setFaults({ drop: 1 })
+    const response = await steps.changeOwner('unhonoured', newOwner).set('Prefer', prefer).expect(202)
     expect(response.headers['preference-applied']).toBe(applied)
-    await steps.faults()
+    await steps.setFaults()
     await steps.reconcile('unhonoured').expect(200)
   })
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const dashboardOrigin = 'https://dashboard.example.org'
@@ -42,7 +42,7 @@ describe('a dashboard on another origin', () => {
   })
 
   it('can read successful and error responses and the headers that it needs', async () => {
-    await stepsIn(world).create('shown').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('shown').set('Prefer', 'wait=10').expect(200)
     for (const [path, status] of [
       ['/v1/rooms/shown', 200],
       ['/v1/rooms/nobody', 404],

@@ -143,7 +143,7 @@ describe('the protection against credential guessing', () => {
   })
 
   it('enforces METRICS_SCOPE and DOCS_SCOPE for every variant of the URL, and counts failed attempts', async () => {
-    const file = await writeKeysFile(world.folder, { admin: ['admin'], auditor: ['audit:read'] })
+    const file = await writeKeysFile(world.directory, { admin: ['admin'], auditor: ['audit:read'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'admin', DOCS_SCOPE: 'audit:read' })
     const get = (path: string, key?: string) =>
       key === undefined ? world.anonymous.get(path) : world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
@@ -170,7 +170,7 @@ describe('the protection against credential guessing', () => {
   })
 
   it('limits a key with the metrics:read scope to the metrics endpoint', async () => {
-    const file = await writeKeysFile(world.folder, { prometheus: ['metrics:read'], admin: ['admin'] })
+    const file = await writeKeysFile(world.directory, { prometheus: ['metrics:read'], admin: ['admin'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'metrics:read' })
     const get = (path: string, key: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
     await get('/metrics', 'prometheus').expect(200)

@@ -29,7 +29,7 @@ describe('the server, when it rejects a request before reading the body', () => 
     'closes the connection within seconds when the client keeps sending after %s is rejected with %i',
     async (_, status, buildInitialBytes, drip) => {
       const client = await connectStubbornClient(world.url, buildInitialBytes(), drip)
-      expect(await client.cutOff).toBeLessThan(closeDeadlineMs)
+      expect(await client.closedAfterMs).toBeLessThan(closeDeadlineMs)
       expect(client.text()).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
       expect(client.text()).toMatch(/\r\nconnection: close\r\n/i)
       expect(client.text().match(/HTTP\/1\.1 \d/g)).toHaveLength(1)

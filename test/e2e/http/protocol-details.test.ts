@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openSse, type SseMessage } from '../../support/sse-client.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const dashboardOrigin = 'https://dashboard.example.org'
@@ -8,10 +8,10 @@ const eventTime = 1_774_546_156_000
 
 describe('the HTTP API', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ CORS_ORIGINS: dashboardOrigin })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     await steps.prepare('change-owner', 'details')
   })
   afterAll(() => world.close())
@@ -121,7 +121,7 @@ describe('the HTTP API', () => {
       onMessage: (message) => void messages.push(message),
     })
     await eventually(() => messages.length > 0)
-    connection.cut()
+    connection.disconnect()
     expect(JSON.parse(messages[0]!.data).data.info.roomName).toBe(roomName)
   })
 

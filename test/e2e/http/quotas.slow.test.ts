@@ -9,7 +9,7 @@ describe('the quota check for API keys', () => {
   beforeAll(async () => {
     world = await createWorld()
     const scopes = ['audit:read', 'events:read']
-    await world.restart({ API_KEYS_FILE: await writeKeysFile(world.folder, { greedy: scopes, other: scopes }) })
+    await world.restart({ API_KEYS_FILE: await writeKeysFile(world.directory, { greedy: scopes, other: scopes }) })
     // The export must be larger than the socket buffers, so that it stays in flight while the client does not read.
     const buildLargeCallback = (n: number) => ({ CallbackCommand: 'Live.Unheard', n, padding: 'x'.repeat(200_000) })
     for (let n = 0; n < 100; n += 1) {

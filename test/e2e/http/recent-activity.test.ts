@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the API for recent activity', () => {
@@ -7,7 +7,7 @@ describe('the API for recent activity', () => {
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
   beforeAll(async () => {
     world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' })
-    const { create, act, room, destroy } = stepsIn(world)
+    const { create, actAtVendor, getRoom, destroy } = createRoomSteps(world)
     for (const [roomId, account] of [
       ['own', 'anna'],
       ['taken', 'mallory'],
@@ -19,8 +19,8 @@ describe('the API for recent activity', () => {
       const count = (await get('/v1/audit/checkpoints')).items.length
       await eventually(async () => (await get('/v1/audit/checkpoints')).items.length > count)
     }
-    await act('create', 'live_frank', { account: 'frank' })
-    await eventually(async () => (await room('live_frank')).owner === 'frank')
+    await actAtVendor('create', 'live_frank', { account: 'frank' })
+    await eventually(async () => (await getRoom('live_frank')).owner === 'frank')
     await destroy('live_frank').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('the rooms API', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     await steps.create('shapes').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())
@@ -15,7 +15,7 @@ describe('the rooms API', () => {
   it.each([{ reason: 'closing time' }, { force: true }])('rejects a DELETE with the body %j and destroys nothing', async (body) => {
     const response = await steps.destroy('shapes').send(body).expect(400)
     expect(Object.keys(response.body.errors)).toEqual(Object.keys(body))
-    expect(await steps.truth('shapes')).toMatchObject({ status: 'active' })
+    expect(await steps.getVendorRoom('shapes')).toMatchObject({ status: 'active' })
   })
 
   it('accepts a DELETE with an empty body', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { getRaw, sendRaw } from '../../support/raw-request.js'
 import { captureRoutes, type Route } from '../../support/routes.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const roomId = 'routed'
@@ -21,9 +21,9 @@ describe('every route', () => {
     methodsByPath = new Map(
       [...Map.groupBy(routes, ({ url }) => url)].map(([url, pathRoutes]) => [url, pathRoutes.map(({ method }) => method)]),
     )
-    const creation = await stepsIn(world).create(roomId).set('Prefer', 'wait=10').expect(200)
+    const creation = await createRoomSteps(world).create(roomId).set('Prefer', 'wait=10').expect(200)
     operationId = creation.body.operationId
-    eventId = (await stepsIn(world).history(roomId))[0].eventId
+    eventId = (await createRoomSteps(world).getHistory(roomId))[0].eventId
     await world.api('put', '/v1/consumers/reader').send({ from: 'start' }).expect(201)
   })
   afterAll(() => world.close())

@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { allScopes, keyEntry } from '../../support/keys-file.js'
-import { stepsIn } from '../../support/steps.js'
+import { allScopes, buildKeyEntry } from '../../support/keys-file.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const parseCookieAttributes = (cookie: string): string[] => cookie.split('; ').slice(1)
@@ -133,16 +133,16 @@ describe('a browser session', () => {
     const cookie = await signIn()
     await world.restart()
     await get(cookie).expect(200)
-    const file = join(world.folder, 'other-keys.json')
+    const file = join(world.directory, 'other-keys.json')
     const restartWith = async (...keys: object[]) => {
       await writeFile(file, JSON.stringify(keys), { mode: 0o600 })
       await world.restart({ API_KEYS_FILE: file })
     }
-    await restartWith(keyEntry(world.secret, ['audit:read'], 'all'))
+    await restartWith(buildKeyEntry(world.secret, ['audit:read'], 'all'))
     await get(cookie).expect(403)
-    await restartWith(keyEntry('another-secret-of-that-key', allScopes, 'all'))
+    await restartWith(buildKeyEntry('another-secret-of-that-key', allScopes, 'all'))
     expect((await get(cookie).expect(401)).body.detail).toBe('The session has ended. Sign in again.')
-    await restartWith(keyEntry(world.secret, allScopes, 'renamed'))
+    await restartWith(buildKeyEntry(world.secret, allScopes, 'renamed'))
     expect(await getSessionUser(cookie)).toBeNull()
     await world.restart()
   })
@@ -196,7 +196,7 @@ describe('a browser session', () => {
   })
 
   it('authenticates an EventSource connection to the event stream', async () => {
-    await stepsIn(world).create('followed').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('followed').set('Prefer', 'wait=10').expect(200)
     const response = await fetch(`${world.url}/v1/events/stream?after=start&roomId=followed`, { headers: { Cookie: await signIn() } })
     expect([response.status, response.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])
     const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()

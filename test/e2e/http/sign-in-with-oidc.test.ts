@@ -71,8 +71,8 @@ describe('OIDC sign-in', () => {
       'client_secret_basic',
     ],
     ['both methods but accepts only client_secret_post', ['client_secret_basic', 'client_secret_post'], 'client_secret_post'],
-  ])('authenticates the client when the issuer advertises %s', async (_, announced, taken) => {
-    Object.assign(issuer.state, { announced, taken })
+  ])('authenticates the client when the issuer advertises %s', async (_, advertisedAuthMethods, acceptedAuthMethod) => {
+    Object.assign(issuer.state, { advertisedAuthMethods, acceptedAuthMethod })
     await world.restart()
     const signInResponse = await startSignIn()
     await followRedirect(
@@ -131,9 +131,9 @@ describe('OIDC sign-in', () => {
 
   it('responds with 503 while the issuer is unavailable, and recovers afterward', async () => {
     await world.restart()
-    issuer.state.away = true
+    issuer.state.isUnavailable = true
     await world.anonymous.get('/session/oidc').expect(503)
-    issuer.state.away = false
+    issuer.state.isUnavailable = false
     await startSignIn()
   })
 

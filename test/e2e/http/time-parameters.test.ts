@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import document from '../../../docs/openapi.json' with { type: 'json' }
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const extraQueries = { '/v1/audit/export': 'format=csv&', '/v1/audit/owner': 'roomId=timed&', '/v1/audit/report': 'roomId=timed&' }
@@ -17,7 +17,7 @@ describe("the API's time parameters", () => {
   let now: Date
   beforeAll(async () => {
     world = await createWorld()
-    await stepsIn(world).prepare('change-owner', 'timed')
+    await createRoomSteps(world).prepare('change-owner', 'timed')
     now = new Date()
   })
   afterAll(() => world.close())

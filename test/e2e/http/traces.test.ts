@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openCollector, type Collector, type SentSpan } from '../../support/collector.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { adminAccount, createWorld, secretKey, token, type World } from '../../support/world.js'
 
 const commandSpanName = 'PUT /v1/rooms/:roomId/owner'
@@ -17,9 +17,9 @@ describe('tracing', () => {
 
   /** Changes a room's owner, waits for the callback, and stops the service, which flushes the remaining spans. */
   const changeOwner = async (headers: Readonly<Record<string, string>> = {}) => {
-    const steps = stepsIn(world)
+    const steps = createRoomSteps(world)
     await steps.create('traced').set('Prefer', 'wait=10').expect(200)
-    const { body } = await steps.giveTo('traced', 'ben').set('Prefer', 'wait=10').set(headers).expect(200)
+    const { body } = await steps.changeOwner('traced', 'ben').set('Prefer', 'wait=10').set(headers).expect(200)
     await world.close()
     const spans = collector.spans()
     const operation = body.operationId.replaceAll('-', '')
@@ -60,10 +60,10 @@ describe('tracing', () => {
   })
 
   it('links a callback to its command across a restart', async () => {
-    const steps = stepsIn(world)
+    const steps = createRoomSteps(world)
     await steps.create('traced').set('Prefer', 'wait=10').expect(200)
-    await steps.faults({ callbacks: { drop: 1 } })
-    await steps.giveTo('traced', 'ben').expect(202)
+    await steps.setFaults({ callbacks: { drop: 1 } })
+    await steps.changeOwner('traced', 'ben').expect(202)
     await world.restart()
     const ownerChange = { RoomId: 'traced', OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben', EventTime: Date.now() }
     const body = { CallbackCommand: 'Live.CallbackAfterChangeOwner', Operator_Account: adminAccount, ...ownerChange }

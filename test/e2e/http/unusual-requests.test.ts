@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { getRaw, sendRaw } from '../../support/raw-request.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** Keys that every object inherits. Writing through one of them would pollute the prototype of all objects. */
@@ -9,10 +9,10 @@ const eventTime = 1_774_546_156_000
 
 describe('the API, given an unusual request', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     await steps.create('stands').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())
@@ -110,7 +110,7 @@ describe('the API, given an unusual request', () => {
         const response = await world.api(method, path).set('Content-Type', 'application/json').send(body)
         expect([method, path, response.status, response.body.type]).toEqual([method, path, 400, '/problems/invalid-request'])
       }
-      expect(await steps.truth('poisoned')).toBeUndefined()
+      expect(await steps.getVendorRoom('poisoned')).toBeUndefined()
       expect(await isHealthyAndUnpolluted()).toBe(true)
     })
 
@@ -119,7 +119,7 @@ describe('the API, given an unusual request', () => {
       const body = `{"CallbackCommand":"Live.CallbackAfterCreateRoom","Operator_Account":"anna",${buildPollutingField(key)},"EventTime":${eventTime},
         "RoomInfo":{"RoomId":"${RoomId}","RoomName":"Name","RoomType":"Live","Owner_Account":"anna","CreateTime":${eventTime / 1000},${buildPollutingField(key)}}}`
       await world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }).expect(200)
-      const room = await steps.room(RoomId)
+      const room = await steps.getRoom(RoomId)
       expect(room).toMatchObject({ roomId: RoomId, owner: 'anna', status: 'active' })
       expect(JSON.stringify(room)).not.toContain('polluted')
       expect(await isHealthyAndUnpolluted()).toBe(true)
@@ -129,7 +129,7 @@ describe('the API, given an unusual request', () => {
       const RoomId = `metadata ${Key}`
       const send = (command: string, fields: object, EventTime: number) =>
         world.callback({ CallbackCommand: `Live.${command}`, Operator_Account: 'anna', RoomId, EventTime, ...fields }).expect(200)
-      const getMetadataEntries = async (): Promise<[string, unknown][]> => Object.entries((await steps.room(RoomId)).metadata)
+      const getMetadataEntries = async (): Promise<[string, unknown][]> => Object.entries((await steps.getRoom(RoomId)).metadata)
       await send(
         'CallbackAfterSetMetadata',
         {
@@ -148,7 +148,7 @@ describe('the API, given an unusual request', () => {
       )
       await send('CallbackAfterDelMetadata', { Keys: [Key] }, eventTime + 1000)
       expect(await getMetadataEntries()).toEqual([['plain', 'b']])
-      const changes = (await steps.history(RoomId)).flatMap((entry: { changes: { field: string }[] }) => entry.changes)
+      const changes = (await steps.getHistory(RoomId)).flatMap((entry: { changes: { field: string }[] }) => entry.changes)
       expect(JSON.stringify(changes)).toContain(Key)
       expect(await isHealthyAndUnpolluted()).toBe(true)
     })
@@ -157,9 +157,9 @@ describe('the API, given an unusual request', () => {
       const creation = await steps.create(name, { owner: name }).set('Prefer', 'wait=10').set('Idempotency-Key', name).expect(200)
       const retry = await steps.create(name, { owner: name }).set('Idempotency-Key', name)
       expect(retry.body.operationId).toBe(creation.body.operationId)
-      await steps.giveTo(name, 'ben').set('Prefer', 'wait=10').expect(200)
-      expect(await steps.room(name)).toMatchObject({ roomId: name, owner: 'ben' })
-      expect((await steps.owners(name)).items.map(({ to }: { to: string }) => to)).toEqual([name, 'ben'])
+      await steps.changeOwner(name, 'ben').set('Prefer', 'wait=10').expect(200)
+      expect(await steps.getRoom(name)).toMatchObject({ roomId: name, owner: 'ben' })
+      expect((await steps.getOwners(name)).items.map(({ to }: { to: string }) => to)).toEqual([name, 'ben'])
       expect((await world.api('get', `/v1/accounts/${name}/ownerships`).expect(200)).body.items).toHaveLength(1)
       expect((await world.api('get', `/v1/rooms?owner=ben&q=${name}`).expect(200)).body.items).toHaveLength(1)
     })

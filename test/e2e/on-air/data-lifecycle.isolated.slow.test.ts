@@ -2,11 +2,18 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../support/call-program.js'
-import { filesWith } from '../../support/files-with.js'
-import { createBody, describePeriods, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
-import { settingsFor } from '../../support/settings-for.js'
+import { findFilesContaining } from '../../support/file-search.js'
+import {
+  buildCreateCallback,
+  describePeriods,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
+import { buildTestSettings } from '../../support/test-settings.js'
 import { openTestStore } from '../../support/test-store.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const settings = { LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' }
@@ -16,11 +23,11 @@ const onAirTypes = 'types=SeatsChanged,PresenceChanged'
 
 /** Returns the callbacks of one broadcast. The co-host's member callback arrives before the seat callback, so it must be buffered. */
 const buildBroadcast = (roomId: string, host: string, coHost: string, from: number) => [
-  createBody(roomId, host, from),
-  memberBody(roomId, 'Leave', [coHost, 'viewer'], from + 180_000),
-  seatsBody(roomId, { 0: host, 1: coHost }, from + 60_000),
-  memberBody(roomId, 'Leave', [host], from + 240_000),
-  destroyBody(roomId, from + 300_000),
+  buildCreateCallback(roomId, host, from),
+  buildMemberCallback(roomId, 'Leave', [coHost, 'viewer'], from + 180_000),
+  buildSeatsCallback(roomId, { 0: host, 1: coHost }, from + 60_000),
+  buildMemberCallback(roomId, 'Leave', [host], from + 240_000),
+  buildDestroyCallback(roomId, from + 300_000),
 ]
 const expectedPeriods = (host: string, coHost: string): string[] => [`${host} 1-4 offline`, `${coHost} 1-3 offline`]
 const toLines = (bodies: readonly object[]): string[] => bodies.map((body) => JSON.stringify(body))
@@ -59,10 +66,10 @@ describe('a ledger with on-air events', () => {
     expect(await importLines(bodies)).toEqual(bodies.map(() => 'erased'))
     expect((await world.api('get', `/v1/events?after=${cursor}&${onAirTypes}`).expect(200)).body.events).toHaveLength(2)
     expect(await readExport()).not.toMatch(/xyzzy|plugh/)
-    expect([...filesWith(world.folder, 'xyzzy'), ...filesWith(world.folder, 'plugh')]).toEqual([])
-    expect(await verifyExportOf(world)).toMatchObject({ ok: true })
-    expect(await verifyExportOf(world, '?roomId=live_erased:2')).toMatchObject({ ok: true })
-    expect(await verifyExportOf(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
+    expect([...findFilesContaining(world.directory, 'xyzzy'), ...findFilesContaining(world.directory, 'plugh')]).toEqual([])
+    expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true })
+    expect(await downloadAndVerifyExport(world, '?roomId=live_erased:2')).toMatchObject({ ok: true })
+    expect(await downloadAndVerifyExport(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
   }, 90_000)
 
   it('counts each room once in an erasure, including a room in which the account was only a co-host', async () => {
@@ -79,10 +86,10 @@ describe('a ledger with on-air events', () => {
   it('discards buffered member callbacks about an account when that account is erased', async () => {
     world = await createWorld(settings)
     await sendCallbacks(world, ...buildBroadcast('earlier', 'anna', 'plugh', start))
-    await sendCallbacks(world, memberBody('show', 'Leave', ['plugh'], start))
+    await sendCallbacks(world, buildMemberCallback('show', 'Leave', ['plugh'], start))
 
     await erase('plugh')
-    await sendCallbacks(world, seatsBody('show', { 0: 'plugh' }, start + 1))
+    await sendCallbacks(world, buildSeatsCallback('show', { 0: 'plugh' }, start + 1))
 
     expect((await world.store.events('onAir-show')).map(({ type }) => type)).toEqual(['SeatsChanged'])
   }, 60_000)
@@ -96,7 +103,7 @@ describe('a ledger with on-air events', () => {
       ...oldLife,
       ...buildBroadcast('reused', 'anna', 'ben', start),
     )
-    await sendCallbacks(world, seatsBody('never-created', { 0: 'plugh' }, daysAgo(90)))
+    await sendCallbacks(world, buildSeatsCallback('never-created', { 0: 'plugh' }, daysAgo(90)))
 
     await world.restart({ RETENTION_DAYS: '30' })
     await eventually(async () => (await world.api('get', '/v1/status')).body.retention.rooms === 1)
@@ -110,26 +117,26 @@ describe('a ledger with on-air events', () => {
     expect(await describePeriods(world, 'reused', start)).toEqual(expectedPeriods('anna', 'ben'))
     expect(await readExport()).not.toMatch(/xyzzy|plugh/)
     expect((await world.api('get', `/v1/events?${onAirTypes}`)).body.events).toHaveLength(3)
-    expect(await verifyExportOf(world)).toMatchObject({ ok: true })
+    expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true })
   }, 90_000)
 
   it('imports the events from a file while the service is stopped, and keeps them when migrating to another store', async () => {
     world = await createWorld(settings)
     const bodies = buildBroadcast('show', 'anna', 'ben', start)
-    const file = join(world.folder, 'callbacks.ndjson')
+    const file = join(world.directory, 'callbacks.ndjson')
     await writeFile(file, toLines(bodies).join('\n'))
-    const env = { ...settingsFor(world.folder, world.sandbox.url), ...world.store.env, ...settings }
-    await world.restart({}, async () => expect(await callProgram(['import', file], env, world.folder)).toMatchObject({ code: 0 }))
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, ...settings }
+    await world.restart({}, async () => expect(await callProgram(['import', file], env, world.directory)).toMatchObject({ code: 0 }))
     expect(await describePeriods(world, 'show', start)).toEqual(expectedPeriods('anna', 'ben'))
     expect(await readExport()).not.toContain('viewer')
 
-    const target = await openTestStore(world.folder, world.store.url.startsWith('sqlite:') ? 'eventstoredb' : 'sqlite')
-    const migrate = () => callProgram(['migrate', '--from', world.store.url, '--to', target.url], env, world.folder)
+    const target = await openTestStore(world.directory, world.store.url.startsWith('sqlite:') ? 'eventstoredb' : 'sqlite')
+    const migrate = () => callProgram(['migrate', '--from', world.store.url, '--to', target.url], env, world.directory)
     onTestFinished(() => target.close())
     await world.restart(target.env, async () => expect(await migrate()).toMatchObject({ code: 0 }))
 
     await eventually(async () => (await describePeriods(world, 'show', start)).length === 2)
     expect(await importLines(bodies)).toEqual(bodies.map(() => 'duplicate'))
-    expect(await verifyExportOf(world, `?${onAirTypes}`)).toMatchObject({ ok: true, events: 3 })
+    expect(await downloadAndVerifyExport(world, `?${onAirTypes}`)).toMatchObject({ ok: true, events: 3 })
   }, 90_000)
 })

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
-  createBody,
+  buildCreateCallback,
   describePeriods,
-  destroyBody,
-  memberBody,
+  buildDestroyCallback,
+  buildMemberCallback,
   memberCommand,
-  seatsBody,
+  buildSeatsCallback,
   seatsCommand,
   sendCallbacks,
 } from '../../support/on-air-steps.js'
@@ -33,24 +33,24 @@ describe('on-air recording', () => {
   })
 
   it("shows an on-air period as soon as its callback arrives, without changing the room's ETag", async () => {
-    await send(createBody('show', 'anna', minute(0)))
+    await send(buildCreateCallback('show', 'anna', minute(0)))
     const { headers } = await world.api('get', '/v1/rooms/show').expect(200)
 
-    await send(seatsBody('show', { 0: 'anna', 1: null }, minute(1)), memberBody('show', 'Leave', ['anna'], minute(31)))
+    await send(buildSeatsCallback('show', { 0: 'anna', 1: null }, minute(1)), buildMemberCallback('show', 'Leave', ['anna'], minute(31)))
 
     expect(await describePeriods(world, 'show', start)).toEqual(['anna 1-31 offline'])
     await world.api('get', '/v1/rooms/show').set('If-None-Match', headers['etag']!).expect(304)
   })
 
   it('never creates a room', async () => {
-    await send(seatsBody('conference', { 0: 'anna' }, minute(1)))
+    await send(buildSeatsCallback('conference', { 0: 'anna' }, minute(1)))
 
     expect(await readEvents('conference')).toHaveLength(1)
     await world.api('get', '/v1/rooms/conference').expect(404)
   })
 
   it("does not store viewers' accounts or the raw body of a member callback", async () => {
-    await send(createBody('mixed', 'anna', minute(0)), memberBody('mixed', 'Enter', ['viewer-1', 'anna'], minute(1)))
+    await send(buildCreateCallback('mixed', 'anna', minute(0)), buildMemberCallback('mixed', 'Enter', ['viewer-1', 'anna'], minute(1)))
 
     const [event] = await readEvents('mixed')
     expect(event!.data).toEqual({ roomId: 'mixed', accounts: ['anna'], online: true, cause: 'Enter' })
@@ -59,19 +59,19 @@ describe('on-air recording', () => {
   })
 
   it('records a buffered member callback once a late seat callback shows that the account had a seat', async () => {
-    await send(createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben', 'viewer-2'], minute(9)))
-    await send(seatsBody('late', { 1: 'ben' }, minute(2)))
+    await send(buildCreateCallback('late', 'anna', minute(0)), buildMemberCallback('late', 'Leave', ['ben', 'viewer-2'], minute(9)))
+    await send(buildSeatsCallback('late', { 1: 'ben' }, minute(2)))
 
     expect(await describePeriods(world, 'late', start)).toEqual(['ben 2-9 offline'])
   })
 
   it('detects duplicates per account, and recognizes participants after a restart', async () => {
-    const seats = seatsBody('twice', { 1: 'ben' }, minute(1))
-    await send(createBody('twice', 'anna', minute(0)), seats, memberBody('twice', 'Leave', ['anna'], minute(5)))
+    const seats = buildSeatsCallback('twice', { 1: 'ben' }, minute(1))
+    await send(buildCreateCallback('twice', 'anna', minute(0)), seats, buildMemberCallback('twice', 'Leave', ['anna'], minute(5)))
     await world.restart()
 
     await world.callback(JSON.stringify(seats, null, 2), { command: seatsCommand }).expect(200)
-    await send(memberBody('twice', 'Leave', ['ben', 'anna'], minute(5)), memberBody('twice', 'Leave', ['ben'], minute(5)))
+    await send(buildMemberCallback('twice', 'Leave', ['ben', 'anna'], minute(5)), buildMemberCallback('twice', 'Leave', ['ben'], minute(5)))
 
     expect((await readData('twice')).map((data) => data['accounts'])).toEqual([undefined, ['anna'], ['ben']])
   })
@@ -88,18 +88,18 @@ describe('on-air recording', () => {
   })
 
   it('uses the receipt time for a member callback with an implausible timestamp, and still detects duplicates', async () => {
-    const report = memberBody('future', 'Leave', ['anna'], minute(600))
-    await send(createBody('future', 'anna', minute(0)), report, report)
+    const report = buildMemberCallback('future', 'Leave', ['anna'], minute(600))
+    await send(buildCreateCallback('future', 'anna', minute(0)), report, report)
 
     const metadata = (await readEvents('future')).map((event) => event.metadata)
     expect(metadata).toMatchObject([{ timeSource: 'received', claimedAt: new Date(minute(600)).toISOString() }])
   })
 
   it("quarantines invalid callbacks, but omits any body that may contain a viewer's account", async () => {
-    const badSeats = { ...seatsBody('invalid', {}, minute(1)), SeatList: [{ Index: 0, Member_Account: {} }] }
-    const aboutOwner = { ...memberBody('invalid', 'Leave', ['anna'], minute(2)), EventType: 'Away' }
-    const aboutViewer = { ...memberBody('invalid', 'Leave', ['viewer-3'], minute(2)), EventType: 'Away' }
-    await send(createBody('invalid', 'anna', minute(0)), badSeats, aboutOwner, aboutViewer)
+    const badSeats = { ...buildSeatsCallback('invalid', {}, minute(1)), SeatList: [{ Index: 0, Member_Account: {} }] }
+    const aboutOwner = { ...buildMemberCallback('invalid', 'Leave', ['anna'], minute(2)), EventType: 'Away' }
+    const aboutViewer = { ...buildMemberCallback('invalid', 'Leave', ['viewer-3'], minute(2)), EventType: 'Away' }
+    await send(buildCreateCallback('invalid', 'anna', minute(0)), badSeats, aboutOwner, aboutViewer)
 
     const { body } = await world.api('get', '/v1/quarantine').expect(200)
     expect(body.items).toMatchObject([
@@ -112,8 +112,8 @@ describe('on-air recording', () => {
   })
 
   it('quarantines a member callback and discards its body if the accounts in it cannot be identified', async () => {
-    const valid = memberBody('unclear', 'Leave', ['anna'], minute(2))
-    const aboutViewer = memberBody('unclear', 'Leave', ['viewer-6'], minute(2))
+    const valid = buildMemberCallback('unclear', 'Leave', ['anna'], minute(2))
+    const aboutViewer = buildMemberCallback('unclear', 'Leave', ['viewer-6'], minute(2))
     const bodies = [
       JSON.stringify({ ...valid, MemberList: 'viewer-6' }),
       JSON.stringify({ ...valid, MemberList: undefined, Members: ['viewer-6'] }),
@@ -122,7 +122,7 @@ describe('on-air recording', () => {
       JSON.stringify([aboutViewer]),
       JSON.stringify(aboutViewer).replace('{', '{"RoomId":"unclear",'),
     ]
-    await send(createBody('unclear', 'anna', minute(0)))
+    await send(buildCreateCallback('unclear', 'anna', minute(0)))
     for (const body of bodies) {
       await world.callback(body, { command: memberCommand }).expect(200)
     }
@@ -140,10 +140,10 @@ describe('on-air recording', () => {
   })
 
   it('forwards a duplicate seat callback only once, but forwards every copy of a member callback', async () => {
-    const seats = seatsBody('forwarded', { 0: 'anna' }, minute(1))
-    const member = memberBody('forwarded', 'Leave', ['anna'], minute(2))
-    const end = destroyBody('forwarded', minute(3))
-    await send(createBody('forwarded', 'anna', minute(0)), seats, seats, member, member, end)
+    const seats = buildSeatsCallback('forwarded', { 0: 'anna' }, minute(1))
+    const member = buildMemberCallback('forwarded', 'Leave', ['anna'], minute(2))
+    const end = buildDestroyCallback('forwarded', minute(3))
+    await send(buildCreateCallback('forwarded', 'anna', minute(0)), seats, seats, member, member, end)
 
     await eventually(() => countForwarded(end) === 1 && countForwarded(seats) > 0 && countForwarded(member) === 2)
     expect(countForwarded(seats)).toBe(1)
@@ -151,10 +151,10 @@ describe('on-air recording', () => {
 
   it('also stores the raw callbacks listed in LIVE_CALLBACK_KEEP, and forwards each of them once', async () => {
     await world.restart({ LIVE_CALLBACK_KEEP: `${seatsCommand},${memberCommand}` })
-    const seats = seatsBody('kept', { 0: 'anna' }, minute(1))
-    const member = memberBody('kept', 'Leave', ['anna', 'viewer-4'], minute(2))
-    const last = memberBody('kept', 'Leave', ['viewer-5'], minute(3))
-    await send(createBody('kept', 'anna', minute(0)), seats, member, member, last)
+    const seats = buildSeatsCallback('kept', { 0: 'anna' }, minute(1))
+    const member = buildMemberCallback('kept', 'Leave', ['anna', 'viewer-4'], minute(2))
+    const last = buildMemberCallback('kept', 'Leave', ['viewer-5'], minute(3))
+    await send(buildCreateCallback('kept', 'anna', minute(0)), seats, member, member, last)
 
     expect(await describePeriods(world, 'kept', start)).toEqual(['anna 1-2 offline'])
     expect((await world.store.events('callbackKept-')).map(({ data }) => data)).toEqual(
@@ -167,9 +167,9 @@ describe('on-air recording', () => {
   it('records nothing if LIVE_RECORD_ON_AIR is off', async () => {
     await world.restart({ LIVE_RECORD_ON_AIR: '' })
     await send(
-      createBody('off', 'anna', minute(0)),
-      seatsBody('off', { 0: 'anna' }, minute(1)),
-      memberBody('off', 'Leave', ['anna'], minute(2)),
+      buildCreateCallback('off', 'anna', minute(0)),
+      buildSeatsCallback('off', { 0: 'anna' }, minute(1)),
+      buildMemberCallback('off', 'Leave', ['anna'], minute(2)),
     )
 
     expect(await readEvents('off')).toEqual([])

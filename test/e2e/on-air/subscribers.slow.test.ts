@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createBody, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { startReceiver, type Delivery } from '../../support/receiver.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const start = Date.now() - 3_600_000
@@ -10,11 +16,11 @@ const types = ['RoomCreated', 'SeatsChanged', 'PresenceChanged', 'RoomDestroyed'
 const typesInOrder = ['RoomCreated', 'SeatsChanged', 'SeatsChanged', 'PresenceChanged', 'RoomDestroyed']
 
 const buildBroadcast = (roomId: string) => [
-  createBody(roomId, 'anna', minute(0)),
-  seatsBody(roomId, { 0: 'anna' }, minute(1)),
-  seatsBody(roomId, { 1: 'ben' }, minute(2)),
-  memberBody(roomId, 'Leave', ['ben'], minute(3)),
-  destroyBody(roomId, minute(4)),
+  buildCreateCallback(roomId, 'anna', minute(0)),
+  buildSeatsCallback(roomId, { 0: 'anna' }, minute(1)),
+  buildSeatsCallback(roomId, { 1: 'ben' }, minute(2)),
+  buildMemberCallback(roomId, 'Leave', ['ben'], minute(3)),
+  buildDestroyCallback(roomId, minute(4)),
 ]
 const toShortType = ({ type }: { type: string }): string => type.replace('room-ledger.', '')
 
@@ -97,8 +103,8 @@ describe('event delivery with on-air recording enabled', () => {
   })
 
   it('includes on-air events in a room\'s export only if the "types" parameter lists them, and the export passes verification', async () => {
-    expect(await verifyExportOf(world, '?roomId=show')).toMatchObject({ ok: true, events: 2 })
-    expect(await verifyExportOf(world, `?roomId=show&types=${types.join()}`)).toMatchObject({ ok: true, events: 5 })
+    expect(await downloadAndVerifyExport(world, '?roomId=show')).toMatchObject({ ok: true, events: 2 })
+    expect(await downloadAndVerifyExport(world, `?roomId=show&types=${types.join()}`)).toMatchObject({ ok: true, events: 5 })
   })
 
   it("forwards a room's lifecycle and seat callbacks in order, even if one of them fails at first", async () => {

@@ -2,33 +2,33 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callbackCommands, createLiveEngine } from '#live-engine'
 import { callProgram } from '../../support/call-program.js'
 import { memberCommand, seatsCommand } from '../../support/on-air-steps.js'
-import { settingsFor } from '../../support/settings-for.js'
-import { stepsIn } from '../../support/steps.js'
+import { buildTestSettings } from '../../support/test-settings.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { adminAccount, createWorld, eventually, sdkAppId, secretKey, type World } from '../../support/world.js'
 
 describe('on-air recording', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const readPeriods = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/on-air`).expect(200)).body.items
   const run = (args: string[], LIVE_RECORD_ON_AIR: string) =>
-    callProgram(args, { ...settingsFor(world.folder, world.sandbox.url), LIVE_RECORD_ON_AIR }, world.folder)
+    callProgram(args, { ...buildTestSettings(world.directory, world.sandbox.url), LIVE_RECORD_ON_AIR }, world.directory)
   const startBroadcast = async (roomId: string): Promise<void> => {
-    await steps.faults()
+    await steps.setFaults()
     await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-    await steps.act('enter', roomId, { account: 'ben' })
-    await steps.act('takeSeat', roomId, { account: 'ben', seat: 1 })
+    await steps.actAtVendor('enter', roomId, { account: 'ben' })
+    await steps.actAtVendor('takeSeat', roomId, { account: 'ben', seat: 1 })
     await eventually(async () => (await readPeriods(roomId)).some(({ account }: { account: string }) => account === 'ben'))
     await steps.reconcile(roomId).expect(200)
   }
   const loseLeaveCallback = async (roomId: string): Promise<void> => {
-    await steps.faults({ callbacks: { drop: 1 } })
-    await steps.act('leaveSeat', roomId, { account: 'ben' })
+    await steps.setFaults({ callbacks: { drop: 1 } })
+    await steps.actAtVendor('leaveSeat', roomId, { account: 'ben' })
   }
   const findBensPeriod = async (roomId: string) => (await readPeriods(roomId)).find(({ account }: { account: string }) => account === 'ben')
 
   beforeAll(async () => {
     world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 

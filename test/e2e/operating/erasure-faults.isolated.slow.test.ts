@@ -2,52 +2,69 @@ import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
 import { createAccountErasureService } from '#ledger'
 import { StoreUnavailableError, type EventStore } from '#store'
-import { by, expectRecorded, forEachWrite, openFixture, quickRetries, soon, textOf, type Fixture } from '../../support/erasure-fixture.js'
+import {
+  erasureRequester,
+  expectErasuresRecorded,
+  forEachWrite,
+  openErasureFixture,
+  quickRetries,
+  pollOptions,
+  serializeEvents,
+  type ErasureFixture,
+} from '../../support/erasure-fixture.js'
 import { withWriteFault } from '../../support/faulty-store.js'
-import { filesWith } from '../../support/files-with.js'
+import { findFilesContaining } from '../../support/file-search.js'
 
 const noRetries = { initialMs: 3_600_000 }
 
 describe('an erasure interrupted by a store failure', () => {
   /** Puts the account into a room ID, a shared room, a request with an Idempotency-Key, the access log, and the progress of a webhook. */
-  const seedAccountData = async ({ account, unique, recordFact, recordLife, append }: Fixture) => {
+  const seedAccountData = async ({ account, uniqueSuffix, recordFact, recordLife, append }: ErasureFixture) => {
     const createdId = await recordLife(`live_${account}`, account)
-    const sharedId = `shared${unique}`
+    const sharedId = `shared${uniqueSuffix}`
     await recordFact(sharedId, 'RoomCreated', { owner: account, info: {} })
     await recordFact(sharedId, 'OwnerChanged', { from: account, to: 'ben' })
     const operationId = randomUUID()
     const requestHash = hash('sha256', account)
     await append(`idempotency-${operationId}`, 'IdempotencyKeyClaimed', { operationId, sha256: requestHash })
-    await recordFact(sharedId, 'RoomUpdateRequested', { operationId, parameters: {}, requestedBy: { ...by, onBehalfOf: account } })
+    await recordFact(sharedId, 'RoomUpdateRequested', {
+      operationId,
+      parameters: {},
+      requestedBy: { ...erasureRequester, onBehalfOf: account },
+    })
     await append(`room-${sharedId}`, 'RequestRejected', { operationId, vendor: { errorCode: 100002 } })
     await append('auditAccess', 'AuditAccessed', { route: '/v1/accounts/{account}', path: `/v1/accounts/${account}` })
-    await append(`webhook-${unique}`, 'Progress', { attempts: [{ eventId: createdId }] })
+    await append(`webhook-${uniqueSuffix}`, 'Progress', { attempts: [{ eventId: createdId }] })
     return { sharedId, traces: [account, createdId, requestHash] }
   }
   const createErasures = (
     store: EventStore,
-    { parts }: Fixture,
+    { dependencies }: ErasureFixture,
     overrides: Partial<Parameters<typeof createAccountErasureService>[0]> = {},
   ) =>
     createAccountErasureService({
-      ...parts,
+      ...dependencies,
       store,
       loadCursorEncoder: async () => (event) => `${event.revision}`,
       retryPolicy: quickRetries,
       ...overrides,
     })
-  const buildRequest = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
-  const listFixtureErasures = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: Fixture) =>
+  const buildRequest = ({ account, uniqueSuffix }: ErasureFixture) => ({
+    account,
+    reason: `Request ${uniqueSuffix}`,
+    by: { ...erasureRequester, onBehalfOf: account },
+  })
+  const listFixtureErasures = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: ErasureFixture) =>
     (await erasures.list()).filter(({ reason }) => reason === buildRequest(fixture).reason)
   const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailableError)
 
-  const expectErased = async (fixture: Fixture, traces: readonly string[], count: number): Promise<void> => {
+  const expectErased = async (fixture: ErasureFixture, traces: readonly string[], count: number): Promise<void> => {
     const events = await fixture.events()
-    const text = textOf(events)
+    const text = serializeEvents(events)
     expect(traces.filter((trace) => text.includes(trace))).toEqual([])
     expect(new Set(text.match(/erased:\d+/g)).size).toBe(1)
-    expect(filesWith(fixture.folder, fixture.account)).toEqual([])
-    expectRecorded(events, count)
+    expect(findFilesContaining(fixture.directory, fixture.account)).toEqual([])
+    expectErasuresRecorded(events, count)
   }
 
   describe.each(['before', 'after'] as const)('%s a write takes effect', (when) => {
@@ -66,22 +83,25 @@ describe('an erasure interrupted by a store failure', () => {
           const onErased = vi.fn<(account: string) => Promise<void>>()
           const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused, onErased })
           const expectDone = async (): Promise<void> => {
-            await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
+            await expect
+              .poll(() => listFixtureErasures(erasures, fixture), pollOptions)
+              .toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
           }
 
           const response = await erasures.erase(buildRequest(fixture)).catch(ignoreFault)
           if (!response && reaction === 'retries later') {
             await expectDone()
           }
-          // An administrator who waits after a fault gets no response.
-          if (response || reaction !== 'waits') {
-            expect(response ?? (await erasures.erase(buildRequest(fixture)))).toMatchObject({ rooms: 2 })
-          }
+          const finalResponse = response ?? (reaction === 'waits' ? undefined : await erasures.erase(buildRequest(fixture)))
+          // An administrator who waits after a fault gets no response, so `expectDone` checks the counts instead.
+          expect(finalResponse?.rooms).toBe(!response && reaction === 'waits' ? undefined : 2)
           await expectDone()
 
           await expectErased(fixture, traces, 6)
-          expect([...fixture.forgotten.streams]).toEqual(expect.arrayContaining([`room-live_${fixture.account}`, `room-${sharedId}`]))
-          expect(fixture.forgotten).toMatchObject({ isRebuilt: false, isCompacted: true })
+          expect([...fixture.derivedFileCalls.streams]).toEqual(
+            expect.arrayContaining([`room-live_${fixture.account}`, `room-${sharedId}`]),
+          )
+          expect(fixture.derivedFileCalls).toMatchObject({ isRebuilt: false, isCompacted: true })
           expect(onErased).toHaveBeenCalledWith(fixture.account, 'replace')
           expect(activePauses).toBe(0)
           return hasFailed()
@@ -92,10 +112,10 @@ describe('an erasure interrupted by a store failure', () => {
   })
 
   it('keeps running with deliveries paused until the store recovers, and also erases data written in the meantime', async () => {
-    const fixture = await openFixture()
+    const fixture = await openErasureFixture()
     const { account, recordFact, append } = fixture
     const { traces, sharedId } = await seedAccountData(fixture)
-    const { faultyStore, repair } = withWriteFault(fixture.store, { write: 3, when: 'before', isLasting: true })
+    const { faultyStore, repair } = withWriteFault(fixture.store, { write: 3, when: 'before', isPersistent: true })
     const resumed = vi.fn<() => void>()
     const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused: (task) => task().then(resumed) })
     await expect(erasures.erase(buildRequest(fixture))).rejects.toThrow('injected fault')
@@ -107,27 +127,29 @@ describe('an erasure interrupted by a store failure', () => {
     expect(resumed).not.toHaveBeenCalled()
 
     repair()
-    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toEqual([{ ...running, status: 'done', rooms: 2, events: 8 }])
+    await expect
+      .poll(() => listFixtureErasures(erasures, fixture), pollOptions)
+      .toEqual([{ ...running, status: 'done', rooms: 2, events: 8 }])
     await expectErased(fixture, traces, 8)
     expect(resumed).toHaveBeenCalledOnce()
   })
 
   it('treats a room that is created again during the interruption as new data', async () => {
-    const fixture = await openFixture()
+    const fixture = await openErasureFixture()
     const { account, store } = fixture
     await seedAccountData(fixture)
     // The first three writes begin the erasure, rewrite the access log, and rename the room.
-    const { faultyStore, repair } = withWriteFault(store, { write: 4, when: 'before', isLasting: true })
+    const { faultyStore, repair } = withWriteFault(store, { write: 4, when: 'before', isPersistent: true })
     const erasures = createErasures(faultyStore, fixture)
     await erasures.erase(buildRequest(fixture)).catch(ignoreFault)
     await fixture.recordLife(`live_${account}`, 'carla')
     repair()
-    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
+    await expect.poll(() => listFixtureErasures(erasures, fixture), pollOptions).toMatchObject([{ status: 'done' }])
     expect(await Array.fromAsync(store.readStream(`room-live_${account}`))).toMatchObject([{ data: { owner: 'carla' } }, {}])
   })
 
   it('resumes with the same pseudonym when a new process receives the same request', async () => {
-    const fixture = await openFixture()
+    const fixture = await openErasureFixture()
     await seedAccountData(fixture)
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
     await createErasures(faultyStore, fixture, { retryPolicy: noRetries }).erase(buildRequest(fixture)).catch(ignoreFault)
@@ -136,11 +158,11 @@ describe('an erasure interrupted by a store failure', () => {
     await erasures.waitForCompaction()
     expect(await listFixtureErasures(erasures, fixture)).toMatchObject([{ status: 'done' }])
     await expectErased(fixture, [fixture.account], 6)
-    expect(fixture.forgotten.isRebuilt).toBe(true)
+    expect(fixture.derivedFileCalls.isRebuilt).toBe(true)
   })
 
   it('is taken over by another instance if the instance that started it has stopped', async () => {
-    const fixture = await openFixture()
+    const fixture = await openErasureFixture()
     await seedAccountData(fixture)
     // Only a store with `syncRewrites` can have other instances.
     const sharedStore = { syncRewrites: async () => -1n, ...fixture.store }
@@ -148,17 +170,17 @@ describe('an erasure interrupted by a store failure', () => {
     await survivor.resume()
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
     await createErasures(faultyStore, fixture, { retryPolicy: noRetries }).erase(buildRequest(fixture)).catch(ignoreFault)
-    await expect.poll(() => listFixtureErasures(survivor, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
+    await expect.poll(() => listFixtureErasures(survivor, fixture), pollOptions).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
     await expectErased(fixture, [fixture.account], 6)
   })
 
   it('does not replace the pseudonym again when it resumes, even if the account is named "erased"', async () => {
-    const fixture = await openFixture()
-    await fixture.recordLife(`${fixture.unique}_erased`, 'erased')
+    const fixture = await openErasureFixture()
+    await fixture.recordLife(`${fixture.uniqueSuffix}_erased`, 'erased')
     const { faultyStore } = withWriteFault(fixture.store, { write: 2, when: 'after' })
     const erasures = createErasures(faultyStore, fixture)
-    await erasures.erase({ ...buildRequest(fixture), account: 'erased', by }).catch(ignoreFault)
-    await expect.poll(() => listFixtureErasures(erasures, fixture), soon).toMatchObject([{ status: 'done' }])
+    await erasures.erase({ ...buildRequest(fixture), account: 'erased', by: erasureRequester }).catch(ignoreFault)
+    await expect.poll(() => listFixtureErasures(erasures, fixture), pollOptions).toMatchObject([{ status: 'done' }])
     const [created] = await fixture.events()
     expect(created!.stream).toMatch(/_erased:\d+$/)
   })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { casesOf } from '../../support/random-cases.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { scaleCaseCount } from '../../support/random-cases.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const giftCommand = 'Live.CallbackAfterSendGift'
@@ -112,7 +112,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   const otherPeopleBefore = await readOtherPeople()
   const subjectQuery = `?subject=${encodeURIComponent(account)}`
   const subjectEvents = await readExport(world, subjectQuery)
-  expect(await verifyExportOf(world, subjectQuery)).toMatchObject({ ok: true })
+  expect(await downloadAndVerifyExport(world, subjectQuery)).toMatchObject({ ok: true })
   const checkpoint = (await world.api('get', '/v1/audit/checkpoints/latest').expect(200)).text
 
   const request = { account, reason: 'Requested' }
@@ -122,7 +122,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   expect(erasure).toMatchObject({ rooms: preview.rooms, events: preview.events, mentions: mentionCounts, remaining: preview.remaining })
   expect(mentionCounts).toEqual({ total: mentions.length, kept: keepsMentions ? mentions.length : 0 })
   expect(await readOtherPeople()).toEqual(otherPeopleBefore)
-  expect(await verifyExportOf(world, '', checkpoint)).toMatchObject({ ok: true, findings: [] })
+  expect(await downloadAndVerifyExport(world, '', checkpoint)).toMatchObject({ ok: true, findings: [] })
 
   const events = (await readExport(world)).filter(({ metadata }) => metadata.callback)
   const erasedEvents = events.filter(({ metadata }) => metadata.erasure)
@@ -165,6 +165,6 @@ it.each(['1', '10086', 'live', 'siti.rahma@example.org', '+6281234567890', 'å¼ ä
         await world.close()
       }
     })
-    await fc.assert(property, { numRuns: casesOf(2), endOnFailure: true })
+    await fc.assert(property, { numRuns: scaleCaseCount(2), endOnFailure: true })
   },
 )

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../support/call-program.js'
 import { startReceiver } from '../../support/receiver.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { adminAccount, createWorld, eventually, type World } from '../../support/world.js'
 
 const hookCommand = 'Live.CallbackBeforeSendGift'
@@ -82,7 +82,7 @@ it('an erasure removes the account name and old event IDs from the access log, a
   const stored = JSON.stringify(await get('/v1/audit/access-log?limit=200'))
   expect(stored).not.toMatch(new RegExp(`quux|${eventId}`))
   expect(stored).toContain('"filter":{"onBehalfOf":"mei"}')
-  expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
+  expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 })
 
 it('a room stays accessible if an erasure makes its ID longer than the vendor allows', async () => {
@@ -93,7 +93,7 @@ it('a room stays accessible if an erasure makes its ID longer than the vendor al
   const { roomId } = (await get('/v1/rooms')).items.find((room: { roomId: string }) => room.roomId.endsWith(suffix))
   expect(await get(`/v1/rooms/${roomId}`)).toMatchObject({ roomId: expect.stringMatching(/^erased:\d+_x/) })
   expect((await get(`/v1/events?roomId=${roomId}`)).events).toHaveLength(3)
-  expect(await verifyExportOf(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
+  expect(await downloadAndVerifyExport(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
 
   const setWebhook = (id: string) => world.api('put', '/v1/webhooks/long-id').send({ url: backend.url, from: 'now', roomId: id })
   expect((await setWebhook(roomId).expect(201)).body.roomId).toBe(roomId)

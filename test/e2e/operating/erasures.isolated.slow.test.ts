@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { toCanonicalJson, hashLeaf } from '#audit'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { eventually } from '../../support/eventually.js'
-import { filesWith, readFilesIn } from '../../support/files-with.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { findFilesContaining, readFilesIn } from '../../support/file-search.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** This account name appears nowhere else in a ledger, not even as part of a word. */
@@ -150,16 +150,16 @@ describe('erasing an account', () => {
       async () => (await get('/v1/erasures')).items,
       (items) => items.every(({ status }: { status: string }) => status === 'done'),
     )
-    expect(filesWith(world.folder, ann)).toEqual([])
+    expect(findFilesContaining(world.directory, ann)).toEqual([])
     expect(traces.length).toBeGreaterThan(10)
-    const files = [...readFilesIn(world.folder).values()]
+    const files = [...readFilesIn(world.directory).values()]
     const getEncodings = (hex: string) => [
       Buffer.from(hex),
       Buffer.from(hex, 'hex'),
       Buffer.from(hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')),
     ]
     expect(traces.filter((trace) => getEncodings(trace).some((encoding) => files.some((file) => file.includes(encoding))))).toEqual([])
-    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
+    expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 
     const [newest] = (await get('/v1/erasures')).items
     expect(await get(`/v1/erasures/${newest.erasureId}`)).toEqual(newest)
@@ -188,7 +188,7 @@ describe('erasing an account', () => {
     'keeps the export (%s) consistent with an earlier checkpoint, and the export reports how many events were erased and when',
     async (query) => {
       expect(await downloadExport(query)).not.toContain(ann)
-      const { findings, notes } = await verifyExportOf(world, query, oldCheckpoint)
+      const { findings, notes } = await downloadAndVerifyExport(world, query, oldCheckpoint)
       expect(findings).toEqual([])
       expect(notes.at(-1)).toEqual({
         code: 'erased',
@@ -327,7 +327,7 @@ describe('the retention job', () => {
     expect(getSortedIds((await get(`/v1/accounts/${ann}/ownerships`)).items)).toEqual(['running', 'young'])
     const subjects = (await get('/v1/events')).events.map(({ subject }: { subject: string }) => subject)
     expect(new Set(subjects)).toEqual(new Set(['running', 'young']))
-    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
+    expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 
     await recordLife('old', Date.now())
     expect(await get('/v1/rooms/old')).toMatchObject({ life: 1, owner: ann })

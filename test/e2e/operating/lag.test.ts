@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('projection lag', () => {
@@ -8,7 +8,7 @@ describe('projection lag', () => {
   afterAll(() => world.close())
 
   it('is reported as 0 by the readiness check and the projection list once all events are processed', async () => {
-    await stepsIn(world).create('behind').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('behind').set('Prefer', 'wait=10').expect(200)
     const readLags = async () => {
       const ready = (await world.anonymous.get('/health/ready').expect(200)).body.details.projections
       const listed = (await world.api('get', '/v1/projections').expect(200)).body.items

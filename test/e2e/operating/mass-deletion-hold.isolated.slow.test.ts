@@ -1,22 +1,22 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const roomIds = Array.from({ length: 24 }, (_, n) => `held ${String(n).padStart(2, '0')}`)
 
 describe('the mass-deletion hold', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     for (const roomId of roomIds) {
-      await steps.act('create', roomId)
+      await steps.actAtVendor('create', roomId)
     }
     await eventually(async () => (await listActiveRooms()).length === roomIds.length)
-    await steps.faults({ drop: 1 })
+    await steps.setFaults({ drop: 1 })
     for (const roomId of roomIds.slice(4)) {
-      await steps.act('dissolve', roomId)
+      await steps.actAtVendor('dissolve', roomId)
     }
     await world.restart({ RECONCILE_RATE: '100' })
     await eventually(async () => (await getDrift()).state === 'held')
@@ -46,7 +46,7 @@ describe('the mass-deletion hold', () => {
     expect((await steps.reconcile(roomIds[4]!).expect(200)).body).toMatchObject({ status: 'destroyed', destroyCause: null })
     expect((await steps.destroy(roomIds[5]!)).status).toBe(404)
     // The vendor's response is recorded with the operation, but the room stays on hold with the others.
-    expect(await steps.room(roomIds[5]!)).toMatchObject({ status: 'active' })
+    expect(await steps.getRoom(roomIds[5]!)).toMatchObject({ status: 'active' })
   })
 
   it.each([

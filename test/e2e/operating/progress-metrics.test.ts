@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the metrics for projections and the room index', () => {
@@ -11,7 +11,7 @@ describe('the metrics for projections and the room index', () => {
   const getSamples = (text: string) => text.match(/^room_ledger_(projection|directory)_.*$/gm) ?? []
 
   it('report running projections and zero lag once caught up, and include units in their names', async () => {
-    await stepsIn(world).create('measured').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('measured').set('Prefer', 'wait=10').expect(200)
     const text = await eventually(scrapeMetrics, (scraped) => {
       const lines = getSamples(scraped)
       return lines.length === 7 && lines.every((line) => / (0|1)$/.test(line)) && lines.filter((line) => line.endsWith(' 0')).length === 3

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { checkRetention } from '../../../apps/cli/src/doctor/check-retention.js'
-import { filesWith } from '../../support/files-with.js'
-import { verifyExportOf } from '../../support/verify-export-of.js'
+import { findFilesContaining } from '../../support/file-search.js'
+import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const dayMs = 24 * 3_600_000
@@ -78,7 +78,7 @@ describe('retention for a room ID that is still in use', () => {
 
   it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
     await restartWithFullScope(30, 3)
-    await eventually(() => filesWith(world.folder, oldOwner).length === 0)
+    await eventually(() => findFilesContaining(world.directory, oldOwner).length === 0)
     // These fields change, because the last recorded fact belonged to a purged life.
     const lastFact = { revision: 84, position: expect.any(String), vendorHeardAt: expect.any(String) }
     expect(await get('/v1/rooms/host')).toEqual({ ...roomBefore, ...lastFact })
@@ -107,7 +107,7 @@ describe('retention for a room ID that is still in use', () => {
   })
 
   it.each(['', '?roomId=host', '?types=Emptied'])('leaves an export that passes verification (query: "%s")', async (query) => {
-    expect(await verifyExportOf(world, query)).toMatchObject({ ok: true, findings: [] })
+    expect(await downloadAndVerifyExport(world, query)).toMatchObject({ ok: true, findings: [] })
     await world.api('get', `/v1/audit/export${query || '?'}&format=csv`).expect(200)
   })
 
@@ -125,6 +125,6 @@ describe('retention for a room ID that is still in use', () => {
     await send('DestroyRoom', startedAt + 1, { RoomId: 'host', EventType: 'DestroyByUser' })
     await world.api('post', '/v1/erasures').send({ account: 'ben', reason: 'Request 17' }).expect(202)
     expect(await get('/v1/rooms/host')).toMatchObject({ life: 5, erasures: 1 })
-    expect(await verifyExportOf(world, '?roomId=host')).toMatchObject({ ok: true, findings: [] })
+    expect(await downloadAndVerifyExport(world, '?roomId=host')).toMatchObject({ ok: true, findings: [] })
   })
 })

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the service status', () => {
@@ -10,7 +10,7 @@ describe('the service status', () => {
   const getStatus = async () => (await world.api('get', '/v1/status').expect(200)).body
 
   it('reports every component as healthy and lists the open checklist items', async () => {
-    await stepsIn(world).create('status-1', { reason: 'a test' }).set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('status-1', { reason: 'a test' }).set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' }).expect(201)
     const status = await eventually(getStatus, ({ consumers, checkpoint }) => consumers.greatestLag >= 3 && checkpoint.last !== null)
     expect(status).toMatchObject({
@@ -31,10 +31,10 @@ describe('the service status', () => {
   })
 
   it('reports the last failure when the vendor stops responding', async () => {
-    await stepsIn(world).faults({ http502: 1 })
+    await createRoomSteps(world).setFaults({ http502: 1 })
     const { vendor } = await eventually(getStatus, (status) => !status.vendor.reachable)
     expect(vendor.lastFailure).toMatchObject({ command: 'get_room_info', cause: 'http-502' })
-    await stepsIn(world).faults()
+    await createRoomSteps(world).setFaults()
   })
 
   it.each([

@@ -4,18 +4,22 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { built } from '../../support/program.js'
+import { programBuildDirectory } from '../../support/program.js'
 
 /** Runs a program in its own process group, after a script that signals it at an exact point. */
 const runWithScript = async (script: string, entry: string, ...args: string[]): Promise<object> => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-early-signal-'))
   const preload = `--import=data:text/javascript,${encodeURIComponent(script)}`
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', preload, join(built, 'dist', entry), ...args], {
-    cwd: directory,
-    env: { PORT: '0', SANDBOX_PORT: '0' },
-    stdio: ['ignore', 'ignore', 'pipe'],
-    detached: true,
-  })
+  const child = spawn(
+    process.execPath,
+    ['--disable-warning=ExperimentalWarning', preload, join(programBuildDirectory, 'dist', entry), ...args],
+    {
+      cwd: directory,
+      env: { PORT: '0', SANDBOX_PORT: '0' },
+      stdio: ['ignore', 'ignore', 'pipe'],
+      detached: true,
+    },
+  )
   onTestFinished(() => {
     child.kill('SIGKILL')
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 })

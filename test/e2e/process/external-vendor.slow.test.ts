@@ -3,13 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { signCallback } from '#live-engine/wire'
-import { callWith, settingsFor, writeKey, type Caller } from '../../support/settings-for.js'
-import { urlOf, type Program } from '../../support/program.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { createApiCaller, buildTestSettings, writeKey, type ApiCaller } from '../../support/test-settings.js'
+import { waitForUrl, type Program } from '../../support/program.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { engineUnderTest, openTestStore, type TestStore } from '../../support/test-store.js'
 import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
 
-const { start, folder } = startedPrograms()
+const { start, getDirectory } = setUpServiceProcesses()
 
 describe('the service process with an external vendor', () => {
   let sandbox: Sandbox
@@ -19,10 +19,10 @@ describe('the service process with an external vendor', () => {
   beforeEach(async () => {
     sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
     await sandbox.listen(0)
-    store = await openTestStore(folder())
-    secret = (await writeKey(folder())).secret
+    store = await openTestStore(getDirectory())
+    secret = (await writeKey(getDirectory())).secret
     env = {
-      ...settingsFor(folder(), sandbox.url),
+      ...buildTestSettings(getDirectory(), sandbox.url),
       ...store.env,
     }
   })
@@ -33,11 +33,11 @@ describe('the service process with an external vendor', () => {
 
   const startWith = async (overrides: Readonly<Record<string, string>> = {}) => {
     const program = start({ ...env, ...overrides })
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     sandbox.setCallback(`${url}/callbacks/live`, token)
     return { program, url }
   }
-  const call: Caller = (...args) => callWith(secret)(...args)
+  const call: ApiCaller = (...args) => createApiCaller(secret)(...args)
   const setFaults = (body: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) })
   const create = async (url: string, roomId: string) => {
     const response = await call(`${url}/v1/rooms`, 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna' }, { Prefer: 'wait=10' })
@@ -178,8 +178,8 @@ describe('the service process with an external vendor', () => {
   it('keeps running when a second process tries to use the same port and fails', async () => {
     const { url } = await startWith()
     await create(url, 'mine')
-    const separateStoreEnv = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(folder(), 'second.db')}` }
-    const second = start({ ...env, ...separateStoreEnv, DATA_DIR: join(folder(), 'second'), PORT: new URL(url).port })
+    const separateStoreEnv = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(getDirectory(), 'second.db')}` }
+    const second = start({ ...env, ...separateStoreEnv, DATA_DIR: join(getDirectory(), 'second'), PORT: new URL(url).port })
     await expectOnlySecondProcessFails(url, second, 78)
     expect(second.stderr()).toMatch(new RegExp(`^Port ${new URL(url).port} .* set PORT .*\\.\n$`))
   })
@@ -189,7 +189,7 @@ describe('the service process with an external vendor', () => {
     it('keeps running when a second process tries to use the same SQLite file and fails', async () => {
       const { url } = await startWith()
       await create(url, 'mine')
-      const second = start({ ...env, DATA_DIR: join(folder(), 'other') })
+      const second = start({ ...env, DATA_DIR: join(getDirectory(), 'other') })
       await expectOnlySecondProcessFails(url, second, 1)
       expect(second.stderr()).toMatch(/room-ledger\.db is in use by another process/)
     })

@@ -7,22 +7,22 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { eventually } from '../../support/eventually.js'
-import { settingsFor, writeKey } from '../../support/settings-for.js'
+import { buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { type Program } from '../../support/program.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 
-const { start, folder } = startedPrograms()
+const { start, getDirectory } = setUpServiceProcesses()
 const parseReportedVariables = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
 
 describe('the service, when checking settings against the file system and network at startup', () => {
   it('reports missing files and invalid hosts in the same message as malformed settings', async () => {
-    const { file } = await writeKey(folder())
-    const keyFile = join(folder(), 'key.pem')
+    const { file } = await writeKey(getDirectory())
+    const keyFile = join(getDirectory(), 'key.pem')
     await writeFile(keyFile, 'no key')
     const program = start({
-      ...settingsFor(folder()),
+      ...buildTestSettings(getDirectory()),
       HOST: 'no-such-host.invalid',
-      API_KEYS_FILE: join(folder(), 'none.json'),
+      API_KEYS_FILE: join(getDirectory(), 'none.json'),
       AUDIT_SIGNING_KEY_FILE: keyFile,
       AUDIT_CHECKPOINT_SINK: join(file, 'sink'),
       DATA_DIR: join(file, 'data'),
@@ -42,13 +42,13 @@ describe('the service, when checking settings against the file system and networ
   })
 
   it.runIf(process.platform === 'linux')('reports paths that even root cannot write to', async () => {
-    await writeKey(folder())
-    const danglingLink = join(folder(), 'nowhere')
-    await symlink(join(folder(), 'gone'), danglingLink)
+    await writeKey(getDirectory())
+    const danglingLink = join(getDirectory(), 'nowhere')
+    await symlink(join(getDirectory(), 'gone'), danglingLink)
     const program = start({
-      ...settingsFor(folder()),
+      ...buildTestSettings(getDirectory()),
       DATA_DIR: '/proc/room-ledger',
-      EVENT_STORE_URL: `sqlite:${folder()}`,
+      EVENT_STORE_URL: `sqlite:${getDirectory()}`,
       AUDIT_SIGNING_KEY_FILE: join(danglingLink, 'key.pem'),
       AUDIT_CHECKPOINT_SINK: '/proc',
     })
@@ -62,29 +62,29 @@ describe('the service, when checking settings against the file system and networ
   })
 
   it('refuses to create a new ledger in a data directory from an earlier release, and explains how to open the existing ledger', async () => {
-    execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', folder()])
+    execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', getDirectory()])
     const settings = { PORT: '0', DATA_DIR: 'kept' }
     const failedProgram = start(settings)
     expect(await failedProgram.ended).toMatchObject({ code: 78 })
     const [, store] = /EVENT_STORE_URL names no ledger yet .* set EVENT_STORE_URL=(\S+)\. /.exec(failedProgram.stderr())!
-    expect(existsSync(join(folder(), 'kept', 'room-ledger.db'))).toBe(false)
+    expect(existsSync(join(getDirectory(), 'kept', 'room-ledger.db'))).toBe(false)
     const runningProgram = start({ ...settings, EVENT_STORE_URL: store! })
-    await runningProgram.shows(/\/stream\n/)
+    await runningProgram.waitForOutput(/\/stream\n/)
     expect(runningProgram.stdout()).not.toMatch(/was modified after it was closed/)
   })
 
   it('reports invalid settings before it starts a sandbox', async () => {
-    const file = join(folder(), 'file')
+    const file = join(getDirectory(), 'file')
     await writeFile(file, '')
     const program = start({ HOST: 'no-such-host.invalid', PORT: '0', DATA_DIR: join(file, 'data') })
     expect(await program.ended).toMatchObject({ code: 78 })
     expect(parseReportedVariables(program).toSorted()).toEqual(['AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL', 'HOST'])
-    expect(await readdir(folder())).toEqual(['file'])
+    expect(await readdir(getDirectory())).toEqual(['file'])
   })
 
   it('starts with PORT=0 and receives callbacks, even if other programs immediately claim any port that it releases', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
-    const [, sandboxUrl] = await program.shows(/Sandbox +(http\S+)/)
+    const [, sandboxUrl] = await program.waitForOutput(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandboxUrl}/_sandbox/callbacks`)).json()) as { items: unknown[] }
     expect(items).toContainEqual(expect.objectContaining({ httpStatus: 200 }))
   })
@@ -93,11 +93,11 @@ describe('the service, when checking settings against the file system and networ
     const otherServer = createServer().listen(0, '127.0.0.1')
     await once(otherServer, 'listening')
     const port = String((otherServer.address() as AddressInfo).port)
-    const program = start({ PORT: '0', DATA_DIR: join(folder(), 'data'), [variable]: port })
+    const program = start({ PORT: '0', DATA_DIR: join(getDirectory(), 'data'), [variable]: port })
     expect(await program.ended).toMatchObject({ code: 78 })
     otherServer.close()
     expect(program.stderr()).toMatch(new RegExp(`^Port ${port} .* set ${variable} .*\\.\n$`))
-    expect(await readdir(folder())).toEqual([])
+    expect(await readdir(getDirectory())).toEqual([])
   })
 })
 
@@ -124,7 +124,7 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
   }
 
   it("creates private files under umask 000, tightens the permissions of its own files, and leaves the user's files unchanged", async () => {
-    const dataDirectory = join(folder(), 'data')
+    const dataDirectory = join(getDirectory(), 'data')
     const env = {
       PORT: '0',
       DATA_DIR: dataDirectory,
@@ -132,7 +132,7 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
       AUDIT_CHECKPOINT_INTERVAL_MS: '100',
     }
     const first = startWithUmask(0, env)
-    await first.shows(/\/stream\n/)
+    await first.waitForOutput(/\/stream\n/)
     const writtenFiles = await eventually(
       () => expectPrivateModes(dataDirectory),
       (names) => names.includes('sink/latest.txt') && names.includes('sandbox.json'),
@@ -148,7 +148,7 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
       await chmod(file, 0o644)
     }
     const second = startWithUmask(0, env)
-    await second.shows(/\/stream\n/)
+    await second.waitForOutput(/\/stream\n/)
     expect((await readFileModes(dataDirectory))['letter.txt']).toBe('644')
     await rm(userFile)
     await expectPrivateModes(dataDirectory)
@@ -156,14 +156,14 @@ describe.runIf(process.platform !== 'win32')('the service, when setting file per
   })
 
   it("does not change the permissions of a shared data directory, but makes the ledger's own files private", async () => {
-    const sharedDirectory = join(folder(), 'shared')
+    const sharedDirectory = join(getDirectory(), 'shared')
     await mkdir(join(sharedDirectory, 'of-others'), { recursive: true })
     await writeFile(join(sharedDirectory, 'certificate.pem'), '')
     for (const name of ['', 'of-others', 'certificate.pem']) {
       await chmod(join(sharedDirectory, name), 0o755)
     }
     const program = start({ PORT: '0', DATA_DIR: sharedDirectory })
-    await program.shows(/\/stream\n/)
+    await program.waitForOutput(/\/stream\n/)
     expect(await readFileModes(sharedDirectory)).toMatchObject({
       '': '755',
       'of-others': '755',
@@ -182,7 +182,7 @@ describe('the sandbox of a service that listens on all interfaces', () => {
 
   it.runIf(externalIpAddress)('is not reachable from other hosts when the service uses HOST=0.0.0.0', async () => {
     const program = start({ PORT: '0', HOST: '0.0.0.0', SANDBOX_HOST: '0.0.0.0' })
-    await program.shows(/\/stream\n/)
+    await program.waitForOutput(/\/stream\n/)
     const [, servicePort] = /Service\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
     const [, sandboxPort] = /Sandbox\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!
     expect((await fetch(`http://${externalIpAddress}:${servicePort}/health/live`)).status).toBe(200)

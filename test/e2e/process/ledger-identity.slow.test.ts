@@ -3,13 +3,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble } from '../../double/index.js'
-import { keyForTests } from '../../support/audit-key.js'
-import { settingsFor, writeKey } from '../../support/settings-for.js'
+import { ensureTestSigningKey } from '../../support/audit-key.js'
+import { buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { type Program } from '../../support/program.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
-const { start, folder } = startedPrograms()
+const { start, getDirectory } = setUpServiceProcesses()
 
 /** Expects exit code 78 and no secrets in the output. Returns the error message and the names of the variables that it lists. */
 const expectSettingsError = async (program: Program) => {
@@ -27,8 +27,8 @@ describe('the service, when separating real data from sandbox data', () => {
   beforeEach(async () => {
     vendor = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
     await vendor.listen(0)
-    await writeKey(folder())
-    productionEnv = settingsFor(folder(), vendor.url)
+    await writeKey(getDirectory())
+    productionEnv = buildTestSettings(getDirectory(), vendor.url)
   })
   afterEach(() => vendor.close())
   /** Starts and stops the service with a vendor, as `room-ledger serve` would. */
@@ -49,20 +49,22 @@ describe('the service, when separating real data from sandbox data', () => {
   })
 
   it('refuses to open a production ledger until the missing vendor settings are restored', async () => {
-    await serveOnce({ ...productionEnv, DATA_DIR: join(folder(), 'real') })
-    const { names, says: message } = await expectSettingsError(start({ PORT: '0', DATA_DIR: join(folder(), 'real') }))
+    await serveOnce({ ...productionEnv, DATA_DIR: join(getDirectory(), 'real') })
+    const { names, says: message } = await expectSettingsError(start({ PORT: '0', DATA_DIR: join(getDirectory(), 'real') }))
     expect(names).toEqual(['LIVE_BASE_URL'])
     expect(message).toContain(`application ${sdkAppId}`)
-    await serveOnce({ ...productionEnv, DATA_DIR: join(folder(), 'real') })
+    await serveOnce({ ...productionEnv, DATA_DIR: join(getDirectory(), 'real') })
   })
 
   it('refuses to open a sandbox ledger with the real vendor, but still opens it with the sandbox', async () => {
-    const first = start({ PORT: '0', DATA_DIR: join(folder(), 'tried') })
-    await first.shows(/\/stream\n/)
+    const first = start({ PORT: '0', DATA_DIR: join(getDirectory(), 'tried') })
+    await first.waitForOutput(/\/stream\n/)
     expect(first.stdout()).toContain('SANDBOX')
     await stopProgram(first)
-    expect((await expectSettingsError(start({ ...productionEnv, DATA_DIR: join(folder(), 'tried') }))).names).toEqual(['EVENT_STORE_URL'])
-    await start({ PORT: '0', DATA_DIR: join(folder(), 'tried') }).shows(/\/stream\n/)
+    expect((await expectSettingsError(start({ ...productionEnv, DATA_DIR: join(getDirectory(), 'tried') }))).names).toEqual([
+      'EVENT_STORE_URL',
+    ])
+    await start({ PORT: '0', DATA_DIR: join(getDirectory(), 'tried') }).waitForOutput(/\/stream\n/)
   })
 
   it('refuses to open a ledger that was created with a different LIVE_SDK_APP_ID', async () => {
@@ -77,11 +79,11 @@ describe('the service, when separating real data from sandbox data', () => {
       const { names, says: message } = await expectSettingsError(start(sandboxEnv))
       expect([names, message]).toEqual([['EVENT_STORE_URL'], expect.stringContaining('SANDBOX=allow')])
       const program = start({ ...sandboxEnv, SANDBOX: 'allow' })
-      await program.shows(/\/stream\n/)
+      await program.waitForOutput(/\/stream\n/)
       await stopProgram(program)
-      expect((await expectSettingsError(start({ ...productionEnv, ...sandboxEnv, AUDIT_SIGNING_KEY_FILE: keyForTests() }))).names).toEqual([
-        'EVENT_STORE_URL',
-      ])
+      expect(
+        (await expectSettingsError(start({ ...productionEnv, ...sandboxEnv, AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey() }))).names,
+      ).toEqual(['EVENT_STORE_URL'])
     } finally {
       await double.close()
     }

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { setup as buildAll } from '../../browser/build-console.js'
-import { runProgram, urlOf } from '../../support/program.js'
-import { settingsFor, writeKey } from '../../support/settings-for.js'
+import { runProgram, waitForUrl } from '../../support/program.js'
+import { buildTestSettings, writeKey } from '../../support/test-settings.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const moduleLogger = join(root, 'test/support/list-modules.mjs')
@@ -22,9 +22,9 @@ afterAll(() => rm(directory, { recursive: true, force: true }))
 it('each thread loads only the packages that it needs when the service runs on SQLite without OIDC or tracing', async () => {
   const { secret } = await writeKey(directory)
   const moduleLogFile = join(directory, 'modules')
-  const env = { ...settingsFor(directory), NODE_OPTIONS: `--import=${moduleLogger}`, LOADED_MODULES: moduleLogFile }
+  const env = { ...buildTestSettings(directory), NODE_OPTIONS: `--import=${moduleLogger}`, LOADED_MODULES: moduleLogFile }
   const program = runProgram(['serve'], env, directory, root)
-  const url = await urlOf(program)
+  const url = await waitForUrl(program)
   expect((await fetch(`${url}/v1/rooms`, { headers: { Authorization: `Bearer ${secret}` } })).status).toBe(200)
   expect(await (await fetch(url)).text()).toContain('<title>Room Ledger')
   program.kill('SIGTERM')

@@ -5,8 +5,8 @@ import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../support/free-port.js'
-import { built } from '../../support/program.js'
+import { findFreePort } from '../../support/free-port.js'
+import { programBuildDirectory } from '../../support/program.js'
 
 interface Service {
   readonly child: ChildProcess
@@ -25,14 +25,18 @@ const request = (url: string, init: RequestInit = {}): Promise<Response> => fetc
 
 /** Runs `serve` with its sandbox, as `npm start 2>&1` does, and logs every request. `'pipe'` is a pair of Unix sockets. */
 const startService = async (output: number | 'pipe'): Promise<Service> => {
-  const port = await freePort()
+  const port = await findFreePort()
   const url = `http://127.0.0.1:${port}`
   const directory = createDirectory()
-  const child = spawn('sh', ['-c', 'exec "$@" 2>&1', 'sh', process.execPath, join(built, 'dist/apps/cli/src/main.js'), 'serve'], {
-    cwd: directory,
-    env: { PATH: process.env['PATH'], PORT: String(port), LOG_LEVEL: 'debug' },
-    stdio: ['ignore', output, 'ignore'],
-  })
+  const child = spawn(
+    'sh',
+    ['-c', 'exec "$@" 2>&1', 'sh', process.execPath, join(programBuildDirectory, 'dist/apps/cli/src/main.js'), 'serve'],
+    {
+      cwd: directory,
+      env: { PATH: process.env['PATH'], PORT: String(port), LOG_LEVEL: 'debug' },
+      stdio: ['ignore', output, 'ignore'],
+    },
+  )
   const exited = once(child, 'exit')
   onTestFinished(async () => {
     child.kill('SIGKILL')

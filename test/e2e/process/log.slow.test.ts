@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { signCallback } from '#live-engine/wire'
-import { keyEntry } from '../../support/keys-file.js'
-import { callWith, settingsFor } from '../../support/settings-for.js'
-import { serve, urlOf, type Program } from '../../support/program.js'
+import { buildKeyEntry } from '../../support/keys-file.js'
+import { createApiCaller, buildTestSettings } from '../../support/test-settings.js'
+import { serve, waitForUrl, type Program } from '../../support/program.js'
 import { getRaw, sendRaw } from '../../support/raw-request.js'
 import { openTestStore, type TestStore } from '../../support/test-store.js'
 import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
@@ -27,7 +27,7 @@ describe('the service process', () => {
   const writeKeys = (...secrets: string[]) =>
     writeFile(
       getKeysFilePath(),
-      JSON.stringify(secrets.map((secret) => keyEntry(secret, ['rooms:read', 'rooms:command', 'admin'], `id of ${secrets.length}`))),
+      JSON.stringify(secrets.map((secret) => buildKeyEntry(secret, ['rooms:read', 'rooms:command', 'admin'], `id of ${secrets.length}`))),
     )
   const getLogLines = () => program.stdout().split('\n').slice(0, -1)
 
@@ -38,7 +38,7 @@ describe('the service process', () => {
     store = await openTestStore(directory)
     await writeKeys(apiKey)
     program = serve(directory, {
-      ...settingsFor(directory, sandbox.url),
+      ...buildTestSettings(directory, sandbox.url),
       ...store.env,
       LIVE_CALLBACK_PATH_SECRET: pathSecret,
       LIVE_TIMEOUT_MS: '2000',
@@ -46,7 +46,7 @@ describe('the service process', () => {
       API_KEYS_FILE: getKeysFilePath(),
       LOG_LEVEL: 'trace',
     })
-    url = await urlOf(program)
+    url = await waitForUrl(program)
   })
   afterAll(async () => {
     program.kill('SIGKILL')
@@ -78,7 +78,7 @@ describe('the service process', () => {
   })
 
   it('never logs a secret, regardless of where it appears in the request', async () => {
-    const call = callWith(apiKey)
+    const call = createApiCaller(apiKey)
     expect((await call(`${url}/v1/rooms`, 'POST', { roomId: 'logged', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(202)
     expect(await sendCallback(buildUpdateCallback('logged'))).toBe(200)
     // These requests cover every kind of rejection.
@@ -156,11 +156,11 @@ describe('the service process', () => {
     const getStatusWithKey = (key: string) => get('/v1/rooms', { Authorization: `Bearer ${key}` })
     await writeKeys('hidden-second-key')
     program.kill('SIGHUP')
-    await program.shows(/API keys reloaded/)
+    await program.waitForOutput(/API keys reloaded/)
     expect([await getStatusWithKey(apiKey), await getStatusWithKey('hidden-second-key')]).toEqual([401, 200])
     await writeFile(getKeysFilePath(), '[{"id":"eve","sha256":"hidden-hash","scopes":["admin"],"__proto__":{"scopes":["admin"]}}]')
     program.kill('SIGHUP')
-    await program.shows(/API keys not reloaded/)
+    await program.waitForOutput(/API keys not reloaded/)
     expect(await getStatusWithKey('hidden-second-key')).toBe(200)
     expect(program.output()).not.toMatch(/hidden-(second|hash)/)
     expect(program.hasEnded()).toBe(false)

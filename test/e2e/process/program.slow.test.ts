@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { startForeign } from '../../support/how-to.js'
-import { needing } from '../../support/needing.js'
-import { runInShell } from '../../support/in-shell.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { runInShell } from '../../support/run-in-shell.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { eventually } from '../../support/world.js'
 
 describe('room-ledger serve', () => {
-  const { start } = startedPrograms()
+  const { start } = setUpServiceProcesses()
   const isReachable = (url: string): Promise<boolean> =>
     fetch(url).then(
       () => true,
@@ -16,7 +16,7 @@ describe('room-ledger serve', () => {
   describe('without settings', () => {
     it('prints a sign-in link and three working commands, and stops with its sandbox on SIGTERM', async () => {
       const program = start({ PORT: '0' })
-      await program.shows(/\/stream\n/)
+      await program.waitForOutput(/\/stream\n/)
       const lines = program
         .stdout()
         .split('\n')
@@ -61,11 +61,11 @@ describe('room-ledger serve', () => {
       expect(program.stderr()).toBe('')
     })
 
-    needing(['curl'], 'the line that shows the live feed', () => {
+    withRequiredPrograms(['curl'], 'the command that shows the live feed', () => {
       it("prints a command that streams the demo's events as they occur", async () => {
         const program = start({ PORT: '0' })
-        const [line] = await program.shows(/curl -N .*/)
-        const curl = startForeign('sh', ['-c', line])
+        const [line] = await program.waitForOutput(/curl -N .*/)
+        const curl = startExternalProgram('sh', ['-c', line])
         try {
           const getEventTypes = () => [...curl.output().matchAll(/^event: room-ledger\.(\w+)$/gm)].map(([, type]) => type)
           await eventually(getEventTypes, (types) => types.includes('RoomCreated') && types.includes('OwnerChanged'))
@@ -87,12 +87,12 @@ describe('room-ledger serve', () => {
 
     it('keeps its rooms and API key after being killed and restarted', async () => {
       const first = start({ PORT: '0' })
-      await first.shows(/\/owners\n/)
+      await first.waitForOutput(/\/owners\n/)
       const key = /API key\s+(\S+)/.exec(first.stdout())![1]!
       first.kill('SIGKILL')
       await first.ended
       const second = start({ PORT: '0' })
-      await second.shows(/\/owners\n/)
+      await second.waitForOutput(/\/owners\n/)
       expect(second.stdout()).toContain(key)
       const changeOwnerCommand = second
         .stdout()

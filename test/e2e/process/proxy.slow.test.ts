@@ -3,23 +3,23 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import { expect, it, onTestFinished } from 'vitest'
-import { makeCertificate } from '../../double/certificate.js'
+import { createCertificate } from '../../double/certificate.js'
 import { eventually } from '../../support/eventually.js'
 import { startHttpProxy } from '../../support/http-proxy.js'
-import { runProgram, urlOf } from '../../support/program.js'
+import { runProgram, waitForUrl } from '../../support/program.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createSandbox } from '../../support/sandbox.js'
-import { adminAccount, callWith, sdkAppId, secretKey, settingsFor, token, writeKey } from '../../support/settings-for.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { adminAccount, createApiCaller, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../support/test-settings.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 
-const { start, folder } = startedPrograms()
+const { start, getDirectory } = setUpServiceProcesses()
 
 /** No resolver knows a `.test` name, so a request to the returned URL can arrive only through the proxy. */
 const toProxiedUrl = (name: string, url: string): string => url.replace('127.0.0.1', `${name}.test`)
 
 /** Starts an HTTPS server that acts as both an OIDC issuer and a checkpoint sink. */
 const startIssuerAndSink = async () => {
-  const certificate = await makeCertificate(undefined, 'secure.test')
+  const certificate = await createCertificate(undefined, 'secure.test')
   const { publicKey, privateKey } = await generateKeyPair('ES256')
   const keySet = { keys: [{ ...(await exportJWK(publicKey)), kid: 'only' }] }
   const uploads: string[] = []
@@ -58,9 +58,9 @@ it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, 
   onTestFinished(
     async () => void (await Promise.all([vendor.close(), webhook.close(), backend.close(), collector.close(), sandbox.close()])),
   )
-  const call = callWith((await writeKey(folder())).secret)
+  const call = createApiCaller((await writeKey(getDirectory())).secret)
   const env = {
-    ...settingsFor(folder(), toProxiedUrl('vendor', new URL(vendor.url).origin)),
+    ...buildTestSettings(getDirectory(), toProxiedUrl('vendor', new URL(vendor.url).origin)),
     SANDBOX: 'allow',
     HTTPS_PROXY: proxy.url,
     http_proxy: proxy.url,
@@ -75,7 +75,7 @@ it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, 
     OTEL_BSP_SCHEDULE_DELAY: '100',
   }
   const program = start(env)
-  const url = await urlOf(program)
+  const url = await waitForUrl(program)
   sandbox.setCallback(`${url}/callbacks/live`, token)
 
   const putWebhook = async (name: string, target: string) =>
@@ -84,13 +84,13 @@ it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, 
   expect(await putWebhook('private', 'https://hooks.internal/events')).toBe(422)
   const room = { roomId: 'show-1', seatTemplate: 'Karaoke', owner: 'anna' }
   expect(await call(`${url}/v1/rooms`, 'POST', room, { Prefer: 'wait=10' })).toMatchObject({ body: { status: 'confirmed' } })
-  expect(await callWith(httpsServer.accessToken)(`${url}/v1/rooms`, 'GET')).toMatchObject({ status: 200 })
+  expect(await createApiCaller(httpsServer.accessToken)(`${url}/v1/rooms`, 'GET')).toMatchObject({ status: 200 })
   for (const requests of [webhook.deliveries, backend.deliveries, httpsServer.uploads, collector.deliveries]) {
     await eventually(() => requests.length > 0)
   }
   expect(JSON.stringify(await call(`${url}/health/ready`, 'GET'))).toContain('"outcome":"ok"')
 
-  const doctor = runProgram(['doctor'], { ...env, PORT: new URL(url).port }, folder())
+  const doctor = runProgram(['doctor'], { ...env, PORT: new URL(url).port }, getDirectory())
   await doctor.ended
   expect(doctor.stdout()).toMatch(new RegExp(`^ok +proxy .*${proxy.origin}`, 'm'))
   expect(doctor.stdout()).toMatch(/^ok +vendor /m)

@@ -4,26 +4,26 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { createDirectoryTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
-import { settingsFor, writeKey } from '../../support/settings-for.js'
-import { urlOf } from '../../support/program.js'
-import { startedPrograms } from '../../support/started-programs.js'
+import { buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { waitForUrl } from '../../support/program.js'
+import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { connectStubbornClient } from '../../support/stubborn-client.js'
 import { eventually } from '../../support/world.js'
 
 describe('the service at shutdown', () => {
-  const { start, folder } = startedPrograms()
+  const { start, getDirectory } = setUpServiceProcesses()
   let sink: TestCheckpointSink
   beforeEach(async () => void (sink = await createDirectoryTestSink()))
   afterEach(() => sink.close())
 
   it('exits promptly with code 0 despite stalled and slow clients, and signs a checkpoint that covers all events', async () => {
-    const { secret } = await writeKey(folder())
+    const { secret } = await writeKey(getDirectory())
     const program = start({
-      ...settingsFor(folder()),
-      EVENT_STORE_URL: `sqlite:${join(folder(), 'room-ledger.db')}`,
+      ...buildTestSettings(getDirectory()),
+      EVENT_STORE_URL: `sqlite:${join(getDirectory(), 'room-ledger.db')}`,
       ...sink.env,
     })
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     const vendor = createCallbackClient(url, 4)
     const startedAt = Date.now() - 60_000
     for (let n = 0; n < 20; n += 1) {
@@ -64,12 +64,12 @@ describe('the service at shutdown', () => {
   })
 
   it('exits with code 0 if it is stopped while it is still waiting for the store to become available', async () => {
-    await writeKey(folder())
+    await writeKey(getDirectory())
     const silentServer = createServer().listen(0, '127.0.0.1')
     const connectionEvent = once(silentServer, 'connection')
     await once(silentServer, 'listening')
     const { port } = silentServer.address() as AddressInfo
-    const program = start({ ...settingsFor(folder()), EVENT_STORE_URL: `esdb://127.0.0.1:${port}?tls=false` })
+    const program = start({ ...buildTestSettings(getDirectory()), EVENT_STORE_URL: `esdb://127.0.0.1:${port}?tls=false` })
     const [connection] = (await connectionEvent) as [Socket]
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0, signal: null })

@@ -8,7 +8,7 @@ import { startService, type RunningService } from '../../../apps/service/src/sta
 import { SettingsError } from '#platform/settings'
 import { createKeyFile, verifyNote, verifyRotation, parseNoteVerifier, type NoteVerifier } from '#audit'
 import { startDouble } from '../../double/index.js'
-import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { runProgram } from '../../support/program.js'
 
 const parseVerifier = (vkey: string): NoteVerifier => {
@@ -36,7 +36,7 @@ describe('the signing key', () => {
   })
 
   const buildEnv = (overrides: Record<string, string> = {}) => ({
-    ...settingsFor(directory),
+    ...buildTestSettings(directory),
     EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     AUDIT_SIGNING_KEY_FILE: keyFile,
     LOG_LEVEL: 'fatal',
@@ -47,7 +47,7 @@ describe('the signing key', () => {
     const { url } = service
     const headers = { Authorization: `Bearer ${secret}` }
     const fetchText = async (path: string): Promise<string> => (await fetch(`${url}/v1/audit/${path}`, { headers })).text()
-    return { text: fetchText, keys: async () => (await callWith(secret)(`${url}/v1/audit/public-keys`, 'GET')).body.items }
+    return { text: fetchText, keys: async () => (await createApiCaller(secret)(`${url}/v1/audit/public-keys`, 'GET')).body.items }
   }
   const stop = async (): Promise<void> => {
     await service?.stop()

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const hour = 3_600_000
@@ -15,7 +15,7 @@ interface BroadcastFixture {
 
 describe('the broadcasts API', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const sendCallback = (command: string, at: string, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: Date.parse(at), ...body }).expect(200)
   /** Sends the callbacks of one broadcast. */
@@ -38,7 +38,7 @@ describe('the broadcasts API', () => {
 
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
     const buildTotals = (viewers: number, coins: number) => ({
       TotalViewers: viewers,
       TotalGiftsSent: 3,
@@ -301,7 +301,7 @@ describe('the broadcasts API', () => {
   })
 
   it('responds with 401 to a request without credentials', async () => {
-    expect((await steps.room('b-talk')).status).toBe('destroyed')
+    expect((await steps.getRoom('b-talk')).status).toBe('destroyed')
     await world.anonymous.get('/v1/broadcasts').expect(401)
   })
 })

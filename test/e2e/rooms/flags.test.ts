@@ -1,19 +1,19 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('a list endpoint', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
   it("flags only the room that has a missing owner change, and includes the time of the vendor's last report", async () => {
     // Neither room exists at the vendor, so make reconciliation checks fail before they can add facts.
-    await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
+    await steps.setFaults({ failWith: 100001, commands: ['get_room_info'] })
     const createdAt = Date.now() - 10_000
     for (const RoomId of ['marked', 'plain']) {
       await world
@@ -39,9 +39,9 @@ describe('a list endpoint', () => {
     ])
     expect(listResponse.body).not.toHaveProperty('indexLag')
 
-    const { vendorHeardAt, updatedAt } = await steps.room('marked')
+    const { vendorHeardAt, updatedAt } = await steps.getRoom('marked')
     expect(Date.parse(vendorHeardAt)).toBeGreaterThan(Date.parse(updatedAt))
-    const [{ recordedAt }] = (await steps.history('marked')).slice(-1)
+    const [{ recordedAt }] = (await steps.getHistory('marked')).slice(-1)
     expect(vendorHeardAt).toBe(recordedAt)
   })
 
@@ -77,10 +77,10 @@ describe('a list endpoint', () => {
   })
 
   it('returns exactly the operations with the requested statuses', async () => {
-    await steps.faults()
+    await steps.setFaults()
     await steps.prepare('change-owner', 'asked')
-    await steps.faults({ drop: 1 })
-    const pendingOperation = await steps.giveTo('asked', 'ben').expect(202)
+    await steps.setFaults({ drop: 1 })
+    const pendingOperation = await steps.changeOwner('asked', 'ben').expect(202)
     const listOperationKinds = async (status: string): Promise<string[]> =>
       (
         await world.api('get', `/v1/operations?roomId=asked&status=${status}&minPosition=${pendingOperation.body.position}`).expect(200)

@@ -9,9 +9,9 @@ import { referenceHistory } from '../../../libs/room/test/reference/history.js'
 import { referenceTrail } from '../../../libs/room/test/reference/owners.js'
 import { referenceRoom } from '../../../libs/room/test/reference/room.js'
 import { callbackAt } from '../../bench/generator/series.js'
-import { casesOf } from '../../support/random-cases.js'
-import { stepsIn } from '../../support/steps.js'
-import { readLogOf } from '../../support/test-store.js'
+import { scaleCaseCount } from '../../support/random-cases.js'
+import { createRoomSteps } from '../../support/room-steps.js'
+import { readStoreEvents } from '../../support/test-store.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('a room with a long history', () => {
@@ -19,7 +19,7 @@ describe('a room with a long history', () => {
   beforeAll(async () => {
     world = await createWorld()
     // The vendor knows none of these rooms, so a reconciliation check would add facts.
-    await stepsIn(world).faults({ http502: 1 })
+    await createRoomSteps(world).setFaults({ http502: 1 })
   })
   afterAll(() => world.close())
 
@@ -39,7 +39,7 @@ describe('a room with a long history', () => {
     const { items, nextCursor } = await get(`${path}?limit=30${cursor === undefined ? '' : `&cursor=${cursor}`}`)
     return nextCursor === null ? items : [...items, ...(await readAllPages(path, nextCursor))]
   }
-  const openIndex = () => new DatabaseSync(join(world.folder, 'derived', 'directory.db'), { timeout: 60_000 })
+  const openIndex = () => new DatabaseSync(join(world.directory, 'derived', 'directory.db'), { timeout: 60_000 })
   const readSnapshot = (roomId: string) => {
     using db = openIndex()
     return createRoomSnapshotStore(db).read(roomId)
@@ -67,7 +67,7 @@ describe('a room with a long history', () => {
           await send(n)
         }
 
-        const facts = (await readLogOf(world.store.url, `room-${roomId}`)).map(toRoomEvent).filter(isFact)
+        const facts = (await readStoreEvents(world.store.url, `room-${roomId}`)).map(toRoomEvent).filter(isFact)
         expect(facts).toHaveLength(new Set(order.map(({ n }) => n)).size)
         const { cause: destroyCause, ...room } = referenceRoom(facts)!.room
         const actualRoom = await get(roomId)
@@ -85,7 +85,7 @@ describe('a room with a long history', () => {
           snapshotCount += 1
         }
       }),
-      { numRuns: casesOf(20), endOnFailure: true },
+      { numRuns: scaleCaseCount(20), endOnFailure: true },
     )
     expect(snapshotCount).toBeGreaterThan(0)
     // Thousands of sequential callbacks take five minutes on the EventStoreDB double when the machine is busy.
@@ -123,7 +123,7 @@ describe('a room with a long history', () => {
 
   it('accepts callbacks and gets new snapshots if its snapshots are missing at startup', async () => {
     const { roomId, send } = await createRoomWithSnapshot()
-    await world.restart({}, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
+    await world.restart({}, () => rmSync(join(world.directory, 'derived'), { recursive: true }))
     await send(75)
     expect(await get(roomId)).toMatchObject({ life: 8, owner: 'host-3' })
     expect(await eventually(() => readSnapshot(roomId))).toMatchObject({ state: { life: { life: 8 } } })

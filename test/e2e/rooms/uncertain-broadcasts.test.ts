@@ -1,13 +1,13 @@
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const at = (clock: string): string => `2026-02-01T${clock}:00.000Z`
 
 describe('the broadcasts API, when callbacks are lost', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   const send = (command: string, clock: string, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: Date.parse(at(clock)), ...body }).expect(200)
   const destroy = (RoomId: string, clock: string, TotalGiftCoins: number) =>
@@ -19,7 +19,7 @@ describe('the broadcasts API, when callbacks are lost', () => {
 
   beforeAll(async () => {
     world = await createWorld()
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -71,18 +71,18 @@ describe('the broadcasts API, when callbacks are lost', () => {
   it('counts the open time of a room with a lost destroy callback up to the last reconciliation check that found it active', async () => {
     await steps.create('lost-destroy').set('Prefer', 'wait=10').expect(200)
     await steps.reconcile('lost-destroy').expect(200)
-    const { revision } = await steps.room('lost-destroy')
+    const { revision } = await steps.getRoom('lost-destroy')
     await setTimeout(20)
     const beforeLastCheck = new Date().toISOString()
     await steps.reconcile('lost-destroy').expect(200)
     const afterLastCheck = new Date().toISOString()
-    expect((await steps.room('lost-destroy')).revision).toBe(revision)
+    expect((await steps.getRoom('lost-destroy')).revision).toBe(revision)
 
-    await steps.faults({ drop: 1 })
-    await steps.act('dissolve', 'lost-destroy')
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('dissolve', 'lost-destroy')
     await setTimeout(20)
     await steps.reconcile('lost-destroy').expect(200)
-    await steps.faults()
+    await steps.setFaults()
 
     const [{ startedAt, endedWithin, seconds, secondsAtLeast, owners }] = await list('lost-destroy')
     expect(seconds).toBeNull()
@@ -90,8 +90,8 @@ describe('the broadcasts API, when callbacks are lost', () => {
     expect(secondsAtLeast).toBe((Date.parse(endedWithin.after) - Date.parse(startedAt)) / 1000)
     expect(owners).toMatchObject([{ account: 'anna', seconds: secondsAtLeast }])
     expect(await summarize('lost-destroy')).toMatchObject([{ key: 'anna', seconds: secondsAtLeast }])
-    expect(await steps.room('lost-destroy')).toMatchObject({ destroyedWithin: endedWithin })
-    expect((await steps.owners('lost-destroy')).items).toMatchObject([{ untilWithin: endedWithin }])
+    expect(await steps.getRoom('lost-destroy')).toMatchObject({ destroyedWithin: endedWithin })
+    expect((await steps.getOwners('lost-destroy')).items).toMatchObject([{ untilWithin: endedWithin }])
     expect(await get('/v1/rooms/lost-destroy', { at: beforeLastCheck })).toMatchObject({ status: 'active', owner: 'anna' })
   })
 
@@ -102,12 +102,12 @@ describe('the broadcasts API, when callbacks are lost', () => {
     const beforeLastCheck = new Date().toISOString()
     await steps.reconcile('lost-transfer').expect(200)
 
-    await steps.faults({ drop: 1 })
-    await steps.act('transferOwner', 'lost-transfer', { newOwner: 'ben' })
-    await steps.act('rename', 'lost-transfer', { account: 'ben', roomName: 'Second' })
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'lost-transfer', { newOwner: 'ben' })
+    await steps.actAtVendor('rename', 'lost-transfer', { account: 'ben', roomName: 'Second' })
     await setTimeout(20)
     await steps.reconcile('lost-transfer').expect(200)
-    await steps.faults()
+    await steps.setFaults()
 
     const [{ owners }] = await list('lost-transfer')
     expect(owners).toMatchObject([{ account: 'anna' }, { account: null }, { account: 'ben' }])

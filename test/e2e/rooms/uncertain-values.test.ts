@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/world.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 
 const t0 = Date.UTC(2026, 2, 26, 12)
 /** Returns the time that is this many seconds after noon. */
@@ -8,10 +8,10 @@ const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOStrin
 
 describe('the ledger, when a value is uncertain', () => {
   let world: World
-  let steps: ReturnType<typeof stepsIn>
+  let steps: ReturnType<typeof createRoomSteps>
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
-    steps = stepsIn(world)
+    steps = createRoomSteps(world)
   })
   afterAll(() => world.close())
 
@@ -110,9 +110,9 @@ describe('the ledger, when a value is uncertain', () => {
   it('marks a field as uncertain for the period in which it may have changed if reconciliation corrected its value', async () => {
     await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
     const before = new Date().toISOString()
-    await steps.faults({ drop: 1 })
-    await steps.act('transferOwner', 'unknown-look', { newOwner: 'ben' })
-    await steps.act('rename', 'unknown-look', { account: 'ben', roomName: 'Second' })
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'unknown-look', { newOwner: 'ben' })
+    await steps.actAtVendor('rename', 'unknown-look', { account: 'ben', roomName: 'Second' })
     const afterChanges = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
     const { body } = await steps.reconcile('unknown-look')
@@ -131,11 +131,11 @@ describe('the ledger, when a value is uncertain', () => {
       { from: null, to: 'ben', link: 'gap', since: null, sinceWithin: {}, until: null },
     ])
 
-    await steps.act('dissolve', 'unknown-look', { account: 'ben' })
+    await steps.actAtVendor('dissolve', 'unknown-look', { account: 'ben' })
     const afterDissolve = new Date(Date.now() + 1).toISOString()
     await new Promise((resolve) => setTimeout(resolve, 10))
     await steps.reconcile('unknown-look').expect(200)
-    await steps.faults()
+    await steps.setFaults()
     expect(await getRoom('unknown-look', { at: afterDissolve })).toMatchObject({
       status: null,
       uncertain: [{ field: 'status', candidates: ['active', 'destroyed'] }],
@@ -180,7 +180,7 @@ describe('the ledger, when a value is uncertain', () => {
     const bensOwnerships = await getOwnerships('ben', { at: at(5.1) })
     expect(bensOwnerships.map(({ roomId }: { roomId: string }) => roomId)).not.toContain('unknown-second')
     const history = await eventually(
-      () => steps.history('unknown-second'),
+      () => steps.getHistory('unknown-second'),
       (items) => items.length === 3,
     )
     expect(history[2]).toMatchObject({ type: 'RoomCreated', occurredAt: at(5.3), life: 2 })
@@ -191,7 +191,7 @@ describe('the ledger, when a value is uncertain', () => {
     const requester = { kind: 'apiKey', id: 'all', onBehalfOf: 'mia' }
     const change = world.api('put', '/v1/rooms/unknown-asked/owner').set('Prefer', 'wait=10').set('On-Behalf-Of', 'mia')
     await change.send({ newOwner: 'ben', reason: 'holiday' }).expect(200)
-    await steps.act('rename', 'unknown-asked', { account: 'ben', roomName: 'Other' })
+    await steps.actAtVendor('rename', 'unknown-asked', { account: 'ben', roomName: 'Other' })
     await world.sandbox.idle()
     const entries = await eventually(
       async () => (await get('/v1/rooms/unknown-asked/history', { include: 'operations' })).items,

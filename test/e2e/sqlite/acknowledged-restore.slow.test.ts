@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { auditStepsIn } from '../../support/audit-steps.js'
-import { stepsIn } from '../../support/steps.js'
+import { createAuditSteps } from '../../support/audit-steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld } from '../../support/world.js'
 
 /** Starts a ledger, backs it up, and then changes an owner and signs a checkpoint that the backup lacks. */
@@ -16,12 +16,12 @@ const setUp = async ({ hasSink = true } = {}) => {
     await world.close()
     rmSync(directory, { recursive: true, force: true })
   })
-  const steps = stepsIn(world)
-  const audit = auditStepsIn(world, env)
+  const steps = createRoomSteps(world)
+  const audit = createAuditSteps(world, env)
   await steps.create('show').set('Prefer', 'wait=10').expect(200)
   const beforeBackup = await audit.signCheckpoint()
   expect(await audit.run(['backup', join(directory, 'backup')])).toMatchObject({ code: 0, stderr: '' })
-  await steps.giveTo('show', 'ben').set('Prefer', 'wait=10').expect(200)
+  await steps.changeOwner('show', 'ben').set('Prefer', 'wait=10').expect(200)
   const afterBackup = await audit.signCheckpoint()
 
   const restore = async (...options: string[]): Promise<string> => {
@@ -46,7 +46,11 @@ describe('the service, after restoring a backup that is older than the last publ
     const remedy = expect.stringContaining('POST /v1/audit/restores')
     await world.api('get', '/v1/audit/export').expect(409)
     expect((await world.api('get', '/v1/audit/checkpoints/latest').expect(409)).body.detail).toEqual(remedy)
-    expect(await audit.readiness()).toMatchObject({ signing: 'inconsistent', problem: expect.stringContaining('restored backup'), remedy })
+    expect(await audit.getAuditReadiness()).toMatchObject({
+      signing: 'inconsistent',
+      problem: expect.stringContaining('restored backup'),
+      remedy,
+    })
     expect((await world.api('get', '/v1/status')).body.checkpoint).toMatchObject({ canAcknowledge: true, remedy })
     expect(await audit.run(['doctor'])).toMatchObject({
       code: 1,
@@ -77,7 +81,7 @@ describe('the service, after restoring a backup that is older than the last publ
     await world.api('get', `/v1/audit/proofs/inclusion?eventId=${items[0].eventId}`).expect(200)
     await world.restart()
     await audit.signCheckpoint()
-    expect(await audit.readiness()).toMatchObject({ signing: 'ok', sink: 'ok' })
+    expect(await audit.getAuditReadiness()).toMatchObject({ signing: 'ok', sink: 'ok' })
     expect((await audit.run(['doctor'])).stdout).not.toMatch(/^fix +(sink|audit log)/m)
     expect((await audit.download('/v1/audit/report?roomId=show')).text).toMatch(/Restore 1 was acknowledged[^]*covered by this signed/)
   })
@@ -103,7 +107,7 @@ describe('the service, after restoring a backup that is older than the last publ
 
   it('names the restore as the cause when a filtered export fails verification against a lost checkpoint', async () => {
     const { steps, audit, afterBackup, restore } = await setUp()
-    await steps.giveTo('show', 'carla').set('Prefer', 'wait=10').expect(200)
+    await steps.changeOwner('show', 'carla').set('Prefer', 'wait=10').expect(200)
     await audit.signCheckpoint()
     await restore('--reason', 'disk failure')
     for (const roomName of ['Second', 'Third', 'Fourth']) {

@@ -84,7 +84,7 @@ describe('cursors for erased events', () => {
     owners = (await world.api('get', '/v1/rooms/music/owners?limit=1').expect(200)).body
     position = (await world.api('get', '/v1/rooms/live_ann').expect(200)).body.position
     await world.api('put', '/v1/consumers/reader').send({ from: before[1]!.cursor }).expect(201)
-    await world.restart({}, () => eraseAnn(world.folder))
+    await world.restart({}, () => eraseAnn(world.directory))
   })
   afterAll(() => world.close())
 

@@ -1,7 +1,7 @@
 import { StatementSync } from 'node:sqlite'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
-import { filesWith } from '../../support/files-with.js'
+import { findFilesContaining } from '../../support/file-search.js'
 import { createWorld, eventually } from '../../support/world.js'
 
 const account = 'xyzzy'
@@ -46,7 +46,7 @@ it('an erasure that was interrupted by a full disk finishes without a restart or
     { roomId: 'live_erased:1', owner: 'erased:1' },
     { roomId: 'second', owner: 'erased:1' },
   ])
-  expect(filesWith(world.folder, account)).toEqual([])
+  expect(findFilesContaining(world.directory, account)).toEqual([])
 
   const trust = createTrustedKeyLookup((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {

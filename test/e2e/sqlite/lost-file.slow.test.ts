@@ -8,7 +8,7 @@ describe('a running service that loses its ledger file', () => {
   let file: string
   beforeEach(async () => {
     world = await createWorld()
-    file = join(world.folder, 'room-ledger.db')
+    file = join(world.directory, 'room-ledger.db')
   })
   afterEach(() => world.close())
 

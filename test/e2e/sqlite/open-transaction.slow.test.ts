@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
-import { filesWith } from '../../support/files-with.js'
+import { findFilesContaining } from '../../support/file-search.js'
 import { createWorld, eventually } from '../../support/world.js'
 
 it("an erasure reports that it is blocked by another program's open transaction, and finishes once the transaction ends", async () => {
@@ -14,7 +14,7 @@ it("an erasure reports that it is blocked by another program's open transaction,
     await world.callback({ ...created, EventTime: Date.now() - 2_000 }).expect(200)
     await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId, EventTime: Date.now() - 1_000 }).expect(200)
   }
-  using otherProgram = new DatabaseSync(join(world.folder, 'room-ledger.db'), { readOnly: true })
+  using otherProgram = new DatabaseSync(join(world.directory, 'room-ledger.db'), { readOnly: true })
   otherProgram.exec('BEGIN; SELECT count(*) FROM events')
   const listErasures = async (): Promise<{ status: string; remaining: string[] }[]> =>
     (await world.api('get', '/v1/erasures').expect(200)).body.items
@@ -27,6 +27,6 @@ it("an erasure reports that it is blocked by another program's open transaction,
 
   otherProgram.exec('COMMIT')
   await eventually(async () => (await listErasures()).every(({ status }) => status === 'done'))
-  expect(accounts.flatMap((account) => filesWith(world.folder, account))).toEqual([])
+  expect(accounts.flatMap((account) => findFilesContaining(world.directory, account))).toEqual([])
   expect(() => otherProgram.exec('SELECT count(*) FROM events')).toThrow('reopen it')
 })

@@ -7,11 +7,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
-import { originForTests } from '../../support/audit-key.js'
+import { testLedgerOrigin } from '../../support/audit-key.js'
 import { createDirectoryTestSink, startHttpsTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
 import { eventually } from '../../support/eventually.js'
-import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
-import { serve, urlOf } from '../../support/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { serve, waitForUrl } from '../../support/program.js'
 
 const startedAt = Date.now() - 3_600_000
 
@@ -29,7 +29,7 @@ const launchAsProgram: Launcher = async (directory, env) => {
     program.kill('SIGTERM')
     expect((await program.ended).code).toBe(0)
   }
-  return { url: await urlOf(program), stop, output: program.output }
+  return { url: await waitForUrl(program), stop, output: program.output }
 }
 
 /** These tests run the service on SQLite, stop it, and replace its files, as an operator would. */
@@ -57,7 +57,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Launcher]>([
   })
 
   const start = async (launch = defaultLauncher) => {
-    const env = { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, AUDIT_CHECKPOINT_INTERVAL_MS: '200' }
+    const env = { ...buildTestSettings(directory), EVENT_STORE_URL: `sqlite:${file}`, AUDIT_CHECKPOINT_INTERVAL_MS: '200' }
     service = await launch(directory, { ...env, ...sink.env })
     const { url } = service
     const headers = { Authorization: `Bearer ${secret}` }
@@ -70,13 +70,13 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Launcher]>([
         }
         await vendor.close()
       },
-      signing: async () => (await callWith(secret)(`${url}/health/ready`, 'GET')).body.info.audit,
+      signing: async () => (await createApiCaller(secret)(`${url}/health/ready`, 'GET')).body.info.audit,
       latest: async () => {
         const response = await fetch(`${url}/v1/audit/checkpoints/latest`, { headers })
         return { status: response.status, text: await response.text() }
       },
       metrics: async () => (await fetch(`${url}/metrics`)).text(),
-      call: callWith(secret),
+      call: createApiCaller(secret),
     }
   }
   const stop = async (): Promise<void> => {
@@ -100,7 +100,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Launcher]>([
     const second = await start()
     await second.send(5)
     const { text } = await second.latest()
-    expect(text).toContain(originForTests)
+    expect(text).toContain(testLedgerOrigin)
     await stop()
     const lastCheckpoint = await sink.read('latest.txt')
     expect(await sink.read(`checkpoint-${Number(lastCheckpoint?.split('\n')[1])}.txt`)).toBe(lastCheckpoint)

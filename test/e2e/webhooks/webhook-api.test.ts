@@ -2,14 +2,14 @@ import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { describe, expect, it } from 'vitest'
 import type { Delivery } from '../../support/receiver.js'
-import { webhookSteps } from '../../support/webhook-steps.js'
+import { setUpWebhookSteps } from '../../support/webhook-steps.js'
 import { eventually } from '../../support/world.js'
 
 describe('the webhook API', () => {
-  const { world, as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
+  const { world, requestAs, put, post, getWebhook, rename, listEvents, waitForEvents, startReceiver } = setUpWebhookSteps()
 
   it('accepts a repeated PUT with the same settings, and rejects one with different settings', async () => {
-    const { url } = await receiver()
+    const { url } = await startReceiver()
     const settings = { url, roomId: 'set', types: ['RoomUpdated', 'OwnerChanged'], from: 'now', batch: 10 }
     const creation = await put('set', settings).expect(201)
     expect(creation.headers['location']).toBe('/v1/webhooks/set')
@@ -21,17 +21,17 @@ describe('the webhook API', () => {
     for (const overrides of [...changes, { secret }]) {
       expect((await put('set', { ...settings, ...overrides }).expect(409)).body.type).toBe('/problems/webhook-exists')
     }
-    expect((await as('warehouse', 'put', '/set').send(settings).expect(409)).body.type).toBe('/problems/webhook-exists')
+    expect((await requestAs('warehouse', 'put', '/set').send(settings).expect(409)).body.type).toBe('/problems/webhook-exists')
     expect((await put('own-secret', { ...settings, secret }).expect(201)).body.secret).toBe(secret)
     expect((await put('own-secret', { ...settings, secret }).expect(200)).body).not.toHaveProperty('secret')
   })
 
   it('hides a webhook from other credentials unless they belong to administrators', async () => {
-    const { url } = await receiver()
+    const { url } = await startReceiver()
     await put('own', { url, roomId: 'own', from: 'now' }).expect(201)
     const calls = ['pause', 'resume', 'test', 'secret', 'seek', 'skip'].map((call) => ['post', `/own/${call}`] as const)
     for (const [method, path] of [['get', '/own'], ['get', '/own/attempts'], ['delete', '/own'], ...calls] as const) {
-      const request = as('warehouse', method, path)
+      const request = requestAs('warehouse', method, path)
       const response = await (path.endsWith('seek')
         ? request.send({ to: 'now' })
         : path.endsWith('skip')
@@ -40,28 +40,28 @@ describe('the webhook API', () => {
       expect([path, response.status, response.body.type]).toEqual([path, 403, '/problems/forbidden'])
       expect(JSON.stringify(response.body)).not.toContain(url)
     }
-    expect((await as('warehouse', 'get').expect(200)).body.items).toEqual([])
+    expect((await requestAs('warehouse', 'get').expect(200)).body.items).toEqual([])
     for (const key of ['operator', 'admin']) {
-      const visibleNames = (await as(key, 'get').expect(200)).body.items.map(({ name }: { name: string }) => name)
+      const visibleNames = (await requestAs(key, 'get').expect(200)).body.items.map(({ name }: { name: string }) => name)
       expect(visibleNames).toContain('own')
-      await as(key, 'post', '/own/pause').expect(200)
+      await requestAs(key, 'post', '/own/pause').expect(200)
     }
     // A credential that may not read events may not have them delivered either.
-    await as('admin', 'put', '/theirs').send({ url, from: 'now' }).expect(403)
-    await as('operator', 'delete', '/own').expect(204)
-    await as('analytics', 'get', '/own').expect(404)
+    await requestAs('admin', 'put', '/theirs').send({ url, from: 'now' }).expect(403)
+    await requestAs('operator', 'delete', '/own').expect(204)
+    await requestAs('analytics', 'get', '/own').expect(404)
   })
 
   it('lists webhooks in pages', async () => {
     const settings = { url: 'https://example.com/', roomId: 'paged', from: 'now' }
     for (const name of ['one', 'two']) {
-      await as('pages', 'put', `/page-${name}`).send(settings).expect(201)
+      await requestAs('pages', 'put', `/page-${name}`).send(settings).expect(201)
     }
-    const first = (await as('pages', 'get', '?limit=1').expect(200)).body
-    const second = (await as('pages', 'get', `?limit=1&cursor=${first.nextCursor}`).expect(200)).body
+    const first = (await requestAs('pages', 'get', '?limit=1').expect(200)).body
+    const second = (await requestAs('pages', 'get', `?limit=1&cursor=${first.nextCursor}`).expect(200)).body
     expect([...first.items, ...second.items].map(({ name }) => name)).toEqual(['page-one', 'page-two'])
     expect(second.nextCursor).toBeNull()
-    await as('pages', 'get', '?cursor=nowhere').expect(400)
+    await requestAs('pages', 'get', '?cursor=nowhere').expect(400)
   })
 
   it.each([
@@ -76,12 +76,12 @@ describe('the webhook API', () => {
   ])('rejects an invalid %s (%o) and names the field', async (field, invalidSettings) => {
     const { status, body } = await put('bad', { url: 'https://example.com/', from: 'now', ...invalidSettings })
     expect([status, Object.keys(body.errors)]).toEqual([400, [field]])
-    await as('analytics', 'get', '/bad').expect(404)
+    await requestAs('analytics', 'get', '/bad').expect(404)
   })
 
   it('delivers the selected event types starting from the beginning, the current position, a cursor, or a timestamp', async () => {
     await rename('from', 4)
-    const events = await eventsOf('from')
+    const events = await listEvents('from')
     const since = events[2]!.recordedtime
     const expectedCountByStart = {
       start: 4,
@@ -90,25 +90,25 @@ describe('the webhook API', () => {
       [since]: events.filter(({ recordedtime }) => recordedtime >= since).length,
     }
     for (const [index, [from, count]] of Object.entries(expectedCountByStart).entries()) {
-      const endpoint = await receiver()
-      const filteredEndpoint = await receiver()
+      const endpoint = await startReceiver()
+      const filteredEndpoint = await startReceiver()
       await put(`from-${index}`, { url: endpoint.url, roomId: 'from', from }).expect(201)
       await put(`types-${index}`, { url: filteredEndpoint.url, roomId: 'from', from, types: ['OwnerChanged'] }).expect(201)
       const expected = events.slice(4 - count).map(({ revision }) => revision)
-      expect(await arrived(endpoint, count)).toEqual(expected)
-      await eventually(async () => (await look(`types-${index}`)).lag === 0)
+      expect(await waitForEvents(endpoint, count)).toEqual(expected)
+      await eventually(async () => (await getWebhook(`types-${index}`)).lag === 0)
       expect(filteredEndpoint.deliveries).toEqual([])
       for (const name of ['from', 'types']) {
-        await as('analytics', 'delete', `/${name}-${index}`).expect(204)
+        await requestAs('analytics', 'delete', `/${name}-${index}`).expect(204)
       }
     }
   })
 
   it('delivers batches as arrays with one signature', async () => {
     await rename('batched', 5)
-    const endpoint = await receiver()
+    const endpoint = await startReceiver()
     const { secret } = (await put('batched', { url: endpoint.url, roomId: 'batched', from: 'start', batch: 2 }).expect(201)).body
-    expect(await arrived(endpoint, 5)).toEqual([0, 1, 2, 3, 4])
+    expect(await waitForEvents(endpoint, 5)).toEqual([0, 1, 2, 3, 4])
     expect(endpoint.deliveries).toHaveLength(3)
     for (const { body, headers } of endpoint.deliveries) {
       expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('length')
@@ -120,40 +120,40 @@ describe('the webhook API', () => {
   })
 
   it('delivers nothing while paused, and does not lose or repeat events after resuming', async () => {
-    const endpoint = await receiver()
+    const endpoint = await startReceiver()
     await put('paused', { url: endpoint.url, roomId: 'paused', from: 'now' }).expect(201)
     await rename('paused')
-    await arrived(endpoint, 1)
+    await waitForEvents(endpoint, 1)
     expect((await post('paused/pause').expect(200)).body).toMatchObject({ state: 'paused', why: null })
     await rename('another', 3)
     await rename('paused', 2)
-    expect((await look('paused')).lag).toBe(2)
-    await world().restart({ API_KEYS_FILE: join(world().folder, 'owners.json') })
-    expect(await look('paused')).toMatchObject({ state: 'paused', lag: 2 })
+    expect((await getWebhook('paused')).lag).toBe(2)
+    await world().restart({ API_KEYS_FILE: join(world().directory, 'owners.json') })
+    expect(await getWebhook('paused')).toMatchObject({ state: 'paused', lag: 2 })
     expect(endpoint.deliveries).toHaveLength(1)
     expect((await post('paused/resume').expect(200)).body.state).toBe('active')
-    expect(await arrived(endpoint, 3)).toEqual([0, 1, 2])
+    expect(await waitForEvents(endpoint, 3)).toEqual([0, 1, 2])
   })
 
   it('continues from the new position after seeking backward, forward, or past the end', async () => {
-    const endpoint = await receiver()
+    const endpoint = await startReceiver()
     await rename('sought', 3)
-    const [first] = await eventsOf('sought')
+    const [first] = await listEvents('sought')
     await put('sought', { url: endpoint.url, roomId: 'sought', from: 'now' }).expect(201)
     await post('sought/seek', { to: first!.cursor }).expect(200)
-    expect(await arrived(endpoint, 2)).toEqual([1, 2])
+    expect(await waitForEvents(endpoint, 2)).toEqual([1, 2])
     await post('sought/pause').expect(200)
     await rename('sought')
     await post('sought/seek', { to: new Date(Date.now() + 3_600_000).toISOString() }).expect(200)
     await post('sought/resume').expect(200)
     await rename('sought')
-    expect(await arrived(endpoint, 3)).toEqual([1, 2, 4])
+    expect(await waitForEvents(endpoint, 3)).toEqual([1, 2, 4])
     expect((await post('sought/seek', { to: 'nowhere' }).expect(400)).body.errors).toHaveProperty('to')
   })
 
   it('delivers events for rooms named after Object.prototype keys, even after a failure', async () => {
     const rooms = ['constructor', '__proto__', 'toString']
-    const endpoint = await receiver((_, count) => (count === 2 ? 500 : 204))
+    const endpoint = await startReceiver((_, count) => (count === 2 ? 500 : 204))
     await put('odd', { url: endpoint.url, from: 'now', types: ['RoomUpdated'] }).expect(201)
     for (const roomId of rooms) {
       await rename(roomId, 2)
@@ -161,11 +161,11 @@ describe('the webhook API', () => {
     const getDeliveredEvents = () =>
       new Set(endpoint.deliveries.map(({ body }) => `${JSON.parse(body).subject} ${JSON.parse(body).revision}`))
     await eventually(getDeliveredEvents, ({ size }) => size === 2 * rooms.length)
-    await as('analytics', 'delete', '/odd').expect(204)
+    await requestAs('analytics', 'delete', '/odd').expect(204)
   })
 
   it('sends one test event and reports the result', async () => {
-    const endpoint = await receiver((_, count) => (count === 1 ? 204 : 503))
+    const endpoint = await startReceiver((_, count) => (count === 1 ? 204 : 503))
     const { secret } = (await put('tested', { url: endpoint.url, roomId: 'tested', from: 'now' }).expect(201)).body
     expect((await post('tested/test').expect(200)).body).toMatchObject({ ok: true, answer: '204', events: 1 })
     const [{ body, headers }] = endpoint.deliveries as [Delivery]
@@ -177,40 +177,42 @@ describe('the webhook API', () => {
   })
 
   it('keeps old secrets valid when a new secret is added', async () => {
-    const endpoint = await receiver()
+    const endpoint = await startReceiver()
     const secrets = [(await put('secret', { url: endpoint.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
     for (let n = 0; n < 2; n += 1) {
       secrets.push((await post('secret/secret').expect(200)).body.secret)
     }
     await rename('secret')
-    await arrived(endpoint, 1)
+    await waitForEvents(endpoint, 1)
     const [{ body, headers }] = endpoint.deliveries as [Delivery]
     for (const secret of secrets) {
       expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('id')
     }
     expect(new Set(secrets).size).toBe(3)
-    expect(JSON.stringify([await look('secret'), (await as('analytics', 'get')).body])).not.toContain('whsec_')
+    expect(JSON.stringify([await getWebhook('secret'), (await requestAs('analytics', 'get')).body])).not.toContain('whsec_')
     expect((await post('secret/secret', { secret: 'mine' }).expect(400)).body.errors).toHaveProperty('secret')
   })
 
   it('pauses after a single 410 response and shows the failed attempt', async () => {
-    const endpoint = await receiver((_, count) => (count === 1 ? 410 : 204))
+    const endpoint = await startReceiver((_, count) => (count === 1 ? 410 : 204))
     await put('gone', { url: endpoint.url, roomId: 'gone', from: 'now' }).expect(201)
     await rename('gone')
     const paused = await eventually(
-      () => look('gone'),
+      () => getWebhook('gone'),
       ({ state }) => state === 'paused',
     )
     expect(paused.why).toMatch('410')
-    await eventually(async () => (await as('analytics', 'get', '/gone/attempts').expect(200)).body.items.length === 1)
-    expect((await as('analytics', 'get', '/gone/attempts').expect(200)).body.items).toMatchObject([{ ok: false, answer: '410', events: 1 }])
+    await eventually(async () => (await requestAs('analytics', 'get', '/gone/attempts').expect(200)).body.items.length === 1)
+    expect((await requestAs('analytics', 'get', '/gone/attempts').expect(200)).body.items).toMatchObject([
+      { ok: false, answer: '410', events: 1 },
+    ])
     expect(endpoint.deliveries).toHaveLength(1)
     await post('gone/resume').expect(200)
-    expect(await arrived(endpoint, 2)).toEqual([0, 0])
+    expect(await waitForEvents(endpoint, 2)).toEqual([0, 0])
   })
 
   it('reports a failing target in the status, readiness, and metrics endpoints, but the readiness check still passes', async () => {
-    const endpoint = await receiver(() => 500)
+    const endpoint = await startReceiver(() => 500)
     await put('fails', { url: endpoint.url, roomId: 'fails', from: 'now' }).expect(201)
     await rename('fails')
     const getStatus = () => world().anonymous.get('/v1/status').set('Authorization', 'Bearer operator').expect(200)
@@ -227,21 +229,21 @@ describe('the webhook API', () => {
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhooks\{state="failing"\} 1$/m)
-    await as('analytics', 'delete', '/fails').expect(204)
+    await requestAs('analytics', 'delete', '/fails').expect(204)
   })
 
   it('does not carry state over from a deleted webhook to a new one with the same name', async () => {
-    const endpoint = await receiver()
+    const endpoint = await startReceiver()
     await rename('again', 2)
     const settings = { url: endpoint.url, roomId: 'again', from: 'start' }
     await put('again', settings).expect(201)
-    await arrived(endpoint, 2)
-    await as('analytics', 'delete', '/again').expect(204)
-    await as('analytics', 'delete', '/again').expect(404)
+    await waitForEvents(endpoint, 2)
+    await requestAs('analytics', 'delete', '/again').expect(204)
+    await requestAs('analytics', 'delete', '/again').expect(404)
     await post('again/pause').expect(404)
     await put('again', { ...settings, from: 'now' }).expect(201)
-    expect((await as('analytics', 'get', '/again/attempts').expect(200)).body.items).toEqual([])
+    expect((await requestAs('analytics', 'get', '/again/attempts').expect(200)).body.items).toEqual([])
     await rename('again')
-    expect(await arrived(endpoint, 3)).toEqual([0, 1, 2])
+    expect(await waitForEvents(endpoint, 3)).toEqual([0, 1, 2])
   })
 })

@@ -2,7 +2,7 @@ import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readFeedSchemas } from '../../support/feed-schemas.js'
 import { startReceiver } from '../../support/receiver.js'
-import { stepsIn } from '../../support/steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('the webhook service', () => {
@@ -16,7 +16,7 @@ describe('the webhook service', () => {
   it("delivers a room's events in order with valid signatures", async () => {
     const receiver = await startReceiver()
     const { secret } = await createWebhook('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
-    await stepsIn(world).create('signed-1').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('signed-1').set('Prefer', 'wait=10').expect(200)
     const deliveries = await eventually(
       async () => receiver.deliveries,
       ({ length }) => length === 3,
@@ -37,7 +37,7 @@ describe('the webhook service', () => {
     await createWebhook('described', { url: receiver.url, from: 'now', roomId: 'described-1' })
     await createWebhook('described-batch', { url: receiver.url, from: 'now', roomId: 'described-1', batch: 10 })
     await world.api('post', '/v1/webhooks/described/test').expect(200)
-    await stepsIn(world).create('described-1').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('described-1').set('Prefer', 'wait=10').expect(200)
     const getDeliveredEvents = () => receiver.deliveries.flatMap(({ body }) => JSON.parse(body) as object)
     await eventually(getDeliveredEvents, ({ length }) => length === 1 + 2 * 3)
 

@@ -2,11 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { originForTests } from '../audit-key.js'
+import { testLedgerOrigin } from '../audit-key.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb } from '../process-stats.js'
-import { runProgram, serve, urlOf } from '../program.js'
-import { settingsFor, writeKey } from '../settings-for.js'
+import { readResidentMb } from '../process-stats.js'
+import { runProgram, serve, waitForUrl } from '../program.js'
+import { buildTestSettings, writeKey } from '../test-settings.js'
 import { createAlterations, type Alteration } from './alterations.js'
 import { openExportFile, writePieces } from './export-file.js'
 
@@ -63,7 +63,7 @@ export const runAlteredExportScenario = async ({
   try {
     await writeManyEvents({
       file: pathTo('ledger.db'),
-      folder: directory,
+      directory,
       count: events,
       rooms: Math.max(10, events / 40),
       startedAt: Date.now() - events,
@@ -81,7 +81,7 @@ export const runAlteredExportScenario = async ({
     if (file.count < events + 2) {
       violations.push(`the export has only ${file.count} lines`)
     }
-    const alterations = Object.values(createAlterations(originForTests))
+    const alterations = Object.values(createAlterations(testLedgerOrigin))
     for (let n = 0; n < times; n += 1) {
       await check(alterations[n % alterations.length]!(file, random))
     }
@@ -118,12 +118,12 @@ const exportLedger = async (
 ) => {
   const { secret } = await writeKey(directory)
   const service = serve(directory, {
-    ...settingsFor(directory),
+    ...buildTestSettings(directory),
     EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     AUDIT_CHECKPOINT_INTERVAL_MS: '3600000',
   })
   try {
-    const url = await urlOf(service)
+    const url = await waitForUrl(service)
     const get = async (path: string): Promise<Response> => fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${secret}` } })
     const startTime = performance.now()
     // The service signs no checkpoint until it has loaded the Merkle tree.
@@ -141,9 +141,9 @@ const exportLedger = async (
     const treeLoadSeconds = (performance.now() - startTime) / 1000
     await writeFile(join(directory, 'key.vkey'), await (await get('/v1/audit/public-key?format=vkey')).text())
     await writeFile(join(directory, 'secret'), secret)
-    const before = residentMb(service.pid)
+    const before = readResidentMb(service.pid)
     let peak = before
-    const memoryTimer = setInterval(() => void (peak = Math.max(peak, residentMb(service.pid))), 250)
+    const memoryTimer = setInterval(() => void (peak = Math.max(peak, readResidentMb(service.pid))), 250)
     const exportRun = await run([
       'export',
       '--url',

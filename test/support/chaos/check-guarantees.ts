@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '#store'
-import { vendorApi } from '../steps.js'
+import { vendorApiByCommand } from '../room-steps.js'
 import type { VendorAction, SentCommand } from './clients.js'
 import type { Exchange } from './relay.js'
 
@@ -227,7 +227,7 @@ const findMisleading503s = ({ commands, vendorCalls }: ChaosRunRecord): string[]
     const expectedValues = [roomId, ...Object.values(body)].map((value) => JSON.stringify(value))
     const wasCalled = vendorCalls.some(
       (call) =>
-        extractVendorApi(call.path) === vendorApi[kind] &&
+        extractVendorApi(call.path) === vendorApiByCommand[kind] &&
         call.sentAt < firstAttemptEndedAt &&
         expectedValues.every((value) => call.body.includes(value)),
     )

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { signCallback } from '#live-engine/wire'
-import type { CommandKind } from '../steps.js'
+import type { CommandKind } from '../room-steps.js'
 import { sdkAppId, token } from '../world.js'
 import type { ChaosEnvironment } from './environment.js'
 
@@ -69,7 +69,11 @@ export const createChaosClients = (environment: ChaosEnvironment) => {
 
   return {
     /** Sends a command and retries after a 503. It also retries after a connection failure, but only with an idempotency key. */
-    command: async (command: SentCommand, waitSeconds = 0, nextUrl: () => string = environment.next): Promise<SentCommand> => {
+    sendCommand: async (
+      command: SentCommand,
+      waitSeconds = 0,
+      nextUrl: () => string = environment.nextInstanceUrl,
+    ): Promise<SentCommand> => {
       for (const deadline = Date.now() + retryTimeoutMs; Date.now() < deadline; await delay(100)) {
         const { status, operationId } = await send(nextUrl(), command, waitSeconds).catch(() => ({ status: 0, operationId: undefined }))
         command.statuses.push(status)
@@ -89,7 +93,7 @@ export const createChaosClients = (environment: ChaosEnvironment) => {
       return command
     },
     /** Sends a callback and keeps retrying, unlike the real vendor. Returns whether it was acknowledged before the timeout. */
-    callback: async (body: { readonly CallbackCommand: string }): Promise<boolean> => {
+    sendCallback: async (body: { readonly CallbackCommand: string }): Promise<boolean> => {
       const text = JSON.stringify(body)
       for (const deadline = Date.now() + retryTimeoutMs; Date.now() < deadline; await delay(100)) {
         const RequestTime = String(Math.floor(Date.now() / 1000))
@@ -112,19 +116,19 @@ export const createChaosClients = (environment: ChaosEnvironment) => {
       return false
     },
     /** Performs a client action directly at the vendor, bypassing the service. The vendor may reject it. */
-    act: async (roomId: string, action: { readonly action: string; readonly [name: string]: string }): Promise<void> => {
+    actAtVendor: async (roomId: string, action: { readonly action: string; readonly [name: string]: string }): Promise<void> => {
       vendorActions.push({ roomId, action: action.action, sentAt: performance.now() })
       const body = JSON.stringify({ account: 'administrator', roomId, ...action })
       await (await fetch(`${environment.sandbox.url}/_sandbox/act`, { method: 'POST', body })).text()
     },
     vendorActions: vendorActions as readonly VendorAction[],
     get: async (path: string) => {
-      const response = await fetch(environment.next() + path, { headers: { Authorization: `Bearer ${environment.secret}` } })
+      const response = await fetch(environment.nextInstanceUrl() + path, { headers: { Authorization: `Bearer ${environment.secret}` } })
       return { status: response.status, body: JSON.parse(await response.text()) }
     },
     reconcile: async (roomId: string): Promise<number> => {
       const headers = { Authorization: `Bearer ${environment.secret}` }
-      const response = await fetch(`${environment.next()}/v1/rooms/${roomId}/reconcile`, { method: 'POST', headers })
+      const response = await fetch(`${environment.nextInstanceUrl()}/v1/rooms/${roomId}/reconcile`, { method: 'POST', headers })
       await response.text()
       return response.status
     },

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSeededRandom } from '../../double/seeded-random.js'
 import { eventually } from '../eventually.js'
-import { openTestStore, readLogOf } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { startKillableInstances } from './killable-instances.js'
@@ -26,7 +26,7 @@ export const runConsumerKillScenario = async ({ seed, kills }: ConsumerKillOptio
   let isStopped = false
   const consumer = createConsumer(environment)
   try {
-    const initialEventCount = (await readLogOf(store.url, 'room-')).length
+    const initialEventCount = (await readStoreEvents(store.url, 'room-')).length
     await consumer.register()
     const writers = [1, 2].map((worker) => sendCallbacks(environment, worker, () => isStopped))
     const readers = [1, 2].map((worker) => consumer.read(createSeededRandom(seed + worker), () => isStopped))
@@ -40,7 +40,7 @@ export const runConsumerKillScenario = async ({ seed, kills }: ConsumerKillOptio
     await Promise.all([...writers, ...readers])
     await consumer.drain()
 
-    const ledger = (await readLogOf(store.url, 'room-')).slice(initialEventCount).map(({ id }) => id)
+    const ledger = (await readStoreEvents(store.url, 'room-')).slice(initialEventCount).map(({ id }) => id)
     const { lag } = await consumer.getStatus()
     return {
       violations: [
@@ -66,7 +66,7 @@ const createConsumer = (environment: ChaosEnvironment) => {
   /** Sends a request. Returns undefined if the connection failed or the response was a 5xx. */
   const tryRequest = async (method: string, path = '', body?: object): Promise<{ status: number; body: unknown } | undefined> => {
     try {
-      const response = await fetch(`${environment.next()}/v1/consumers/${environment.run}${path}`, {
+      const response = await fetch(`${environment.nextInstanceUrl()}/v1/consumers/${environment.runId}${path}`, {
         method,
         headers: { Authorization: `Bearer ${environment.secret}`, 'Content-Type': 'application/json' },
         ...(body && { body: JSON.stringify(body) }),
@@ -160,10 +160,12 @@ const createConsumer = (environment: ChaosEnvironment) => {
 }
 
 const sendCallbacks = async (environment: ChaosEnvironment, worker: number, shouldStop: () => boolean): Promise<void> => {
-  const { callback } = createChaosClients(environment)
+  const { sendCallback } = createChaosClients(environment)
   for (let n = 0; !shouldStop(); n += 1) {
-    const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % 5}`, RoomName: `name ${n}` }
-    await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as { CallbackCommand: string })
+    const RoomInfo = { RoomId: `${environment.runId}-${worker}-${n % 5}`, RoomName: `name ${n}` }
+    await sendCallback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as {
+      CallbackCommand: string
+    })
     await delay(5)
   }
 }

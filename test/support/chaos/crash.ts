@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSeededRandom } from '../../double/seeded-random.js'
 import { serve } from '../program.js'
-import { readLogOf } from '../test-store.js'
+import { readStoreEvents } from '../test-store.js'
 import { verifyRun, fetchVendorRooms, type ChaosResult } from './verify-run.js'
 import { createChaosClients, type SentCommand, type ChaosClients } from './clients.js'
-import { findRoomDifferences, waitForRemainingDifferences, watchDeliveries } from './equal-rooms.js'
+import { findRoomDifferences, waitForRemainingDifferences, watchDeliveries } from './room-differences.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
@@ -57,11 +57,11 @@ export const runCrashScenario = async ({ seed, kills, maxUptimeMs }: CrashOption
       callbacks: { drop: 0.1, duplicate: 0.1, shuffle: 0.2 },
       rest: { timeout: 0.05, acceptThenTimeout: 0.05 },
     })
-    const before = async (): Promise<boolean> => {
+    const beforeAction = async (): Promise<boolean> => {
       await delay(150)
       return !isStopped
     }
-    const load = runLoad(environment, clients, { seed, actions: Infinity, before, keylessFraction: 0.3, roomReuseFraction: 0.3 })
+    const load = runLoad(environment, clients, { seed, actions: Infinity, beforeAction, keylessFraction: 0.3, roomReuseFraction: 0.3 })
     try {
       for (let kill = 0; kill < kills; kill += 1) {
         if (kill % 5 === 4) {
@@ -118,14 +118,14 @@ const checkIdempotentRetries = async (
 ): Promise<string[]> => {
   const countVendorWrites = (): number => environment.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
   const describeState = async (): Promise<string> =>
-    `${countVendorWrites()} calls, ${(await readLogOf(eventStoreUrl, 'room-')).length} events`
-  const before = await describeState()
+    `${countVendorWrites()} calls, ${(await readStoreEvents(eventStoreUrl, 'room-')).length} events`
+  const beforeAction = await describeState()
   const violations: string[] = []
   const keyedCommands = commands.filter(({ key }) => key !== null)
   const resendCommands = async (): Promise<void> => {
     for (let command = keyedCommands.pop(); command; command = keyedCommands.pop()) {
       const { key, kind, roomId, body, operationId: originalId } = command
-      const { operationId: retriedId, statuses } = await clients.command({
+      const { operationId: retriedId, statuses } = await clients.sendCommand({
         key,
         kind,
         roomId,
@@ -140,7 +140,9 @@ const checkIdempotentRetries = async (
   }
   await Promise.all(Array.from({ length: 8 }, resendCommands))
   const after = await describeState()
-  return before === after ? violations : [...violations, `retrying with the same keys changed the totals from ${before} to ${after}`]
+  return beforeAction === after
+    ? violations
+    : [...violations, `retrying with the same keys changed the totals from ${beforeAction} to ${after}`]
 }
 
 const compareRoomsWithVendor = async (

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { settingsFor, writeKey } from '../settings-for.js'
+import { buildTestSettings, writeKey } from '../test-settings.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../world.js'
 import { createRelay, type Relay } from './relay.js'
 
@@ -11,7 +11,7 @@ import { createRelay, type Relay } from './relay.js'
 export interface ChaosEnvironment {
   readonly directory: string
   /** The prefix of this run's room IDs. The store may still contain rooms from earlier runs. */
-  readonly run: string
+  readonly runId: string
   readonly secret: string
   readonly sandbox: Sandbox
   /** The proxy for calls from the service to the vendor. */
@@ -20,7 +20,7 @@ export interface ChaosEnvironment {
   readonly callbacks: Relay
   /** The URLs that receive requests and callbacks, round-robin. Remove an instance when it stops, as a load balancer would. */
   readonly instances: string[]
-  next(): string
+  nextInstanceUrl(): string
   /** Returns the settings for one instance, which gets its own data directory. */
   env(name: string, eventStoreUrl: string, overrides?: Readonly<Record<string, string>>): Record<string, string>
   close(): Promise<void>
@@ -32,24 +32,24 @@ export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: n
   const { secret } = await writeKey(directory)
   const instances: string[] = []
   let requestCount = 0
-  const next = (): string => instances[(requestCount += 1) % instances.length] ?? 'http://127.0.0.1:9'
+  const nextInstanceUrl = (): string => instances[(requestCount += 1) % instances.length] ?? 'http://127.0.0.1:9'
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0, rateLimit: 10_000 })
   await sandbox.listen(0)
   const vendorCalls = await createRelay(() => sandbox.url)
-  const callbacks = await createRelay(next)
+  const callbacks = await createRelay(nextInstanceUrl)
   sandbox.setCallback(`${callbacks.url}/callbacks/live`, token)
   await fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ callbacks: { retry } }) })
   return {
     directory,
-    run: `chaos-${randomBytes(4).toString('hex')}`,
+    runId: `chaos-${randomBytes(4).toString('hex')}`,
     secret,
     sandbox,
     vendorCalls,
     callbacks,
     instances,
-    next,
+    nextInstanceUrl,
     env: (name, eventStoreUrl, overrides) => ({
-      ...settingsFor(directory, vendorCalls.url),
+      ...buildTestSettings(directory, vendorCalls.url),
       DATA_DIR: join(directory, name),
       EVENT_STORE_URL: eventStoreUrl,
       // Use short timeouts, so that the operations of a killed instance are resolved quickly.

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { runAtRate, buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
-import { residentMb } from '../process-stats.js'
-import { serve, urlOf, type Program } from '../program.js'
-import { settingsFor, writeKey } from '../settings-for.js'
-import { readLogOf } from '../test-store.js'
+import { readResidentMb } from '../process-stats.js'
+import { serve, waitForUrl, type Program } from '../program.js'
+import { buildTestSettings, writeKey } from '../test-settings.js'
+import { readStoreEvents } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
-import type { DeliveryMeasurement, SubscriberPoolMessage } from './feed-crowd.js'
+import type { DeliveryMeasurement, SubscriberPoolMessage } from './feed-subscriber-process.js'
 import { waitTimeoutMs } from './wait.js'
 
 export interface FeedFanOutOptions {
@@ -36,9 +36,9 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
   let program: Program | undefined
   try {
     const { secret } = await writeKey(directory)
-    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    program = serve(directory, { ...buildTestSettings(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     const vendor = createCallbackClient(url, 64)
     let sentCount = 0
     const runPhase = async (durationSeconds: number) => {
@@ -69,7 +69,7 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
     await runPhase(1)
     const warmUp = await runPhaseWithSubscribers(warmSeconds)
     let memoryMb = 0
-    const memoryTimer = setInterval(() => (memoryMb = Math.max(memoryMb, residentMb(pid))), 100)
+    const memoryTimer = setInterval(() => (memoryMb = Math.max(memoryMb, readResidentMb(pid))), 100)
     const baseline: Awaited<ReturnType<typeof runPhase>>[] = []
     const withSubscribers: Awaited<ReturnType<typeof runPhaseWithSubscribers>>[] = []
     for (let round = 0; round < rounds; round += 1) {
@@ -79,7 +79,7 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
     clearInterval(memoryTimer)
     await vendor.close()
 
-    const ledger = (await readLogOf(`sqlite:${file}`, 'room-')).map(
+    const ledger = (await readStoreEvents(`sqlite:${file}`, 'room-')).map(
       ({ metadata }) => Date.parse(String(metadata['occurredAt'])) - startedAt,
     )
     const median = (values: readonly number[]) =>
@@ -132,7 +132,7 @@ const checkOrder = (order: readonly number[], ledger: readonly number[]): string
 
 const startSubscriberPool = () => {
   const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-  const child: ChildProcess = fork(resolvePath('./feed-crowd.ts'), {
+  const child: ChildProcess = fork(resolvePath('./feed-subscriber-process.ts'), {
     execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')],
     serialization: 'advanced',
   })

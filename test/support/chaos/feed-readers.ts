@@ -86,7 +86,7 @@ export const subscribe = (
     openSse(`${service()}/v1/events/stream?${new URLSearchParams(query)}`, {
       headers: { Authorization: `Bearer ${secret}` },
       lastEventId,
-      cutAfterBytes: plan?.bytes,
+      disconnectAfterBytes: plan?.bytes,
       onMessage: ({ id, event, data }) => {
         const cloudEvent = JSON.parse(data) as CloudEvent
         if (id !== cloudEvent.cursor || event !== cloudEvent.type) {
@@ -105,16 +105,16 @@ export const subscribe = (
     connection = await open(plan)
     figures.connections += 1
     if (abortController.signal.aborted) {
-      connection.cut()
+      connection.disconnect()
     }
-    const timer = plan && setTimeout(connection.cut, plan.ms)
+    const timer = plan && setTimeout(connection.disconnect, plan.ms)
     await connection.ended
     clearTimeout(timer)
     if (plan) {
       figures.disconnects += 1
     }
     plan = undefined
-    if (connection.brokeWithin()) {
+    if (connection.endedMidEvent()) {
       figures.midEventDisconnects += 1
     }
     lastEventId = connection.lastEventId()
@@ -133,7 +133,7 @@ export const subscribe = (
   })()
   const resume = (): void => {
     pauseAt = Infinity
-    connection?.readOn()
+    connection?.resumeReading()
   }
   return {
     received,
@@ -142,11 +142,11 @@ export const subscribe = (
     resume,
     reconnect: () => {
       resume()
-      connection?.cut()
+      connection?.disconnect()
     },
     stop: async () => {
       abortController.abort()
-      connection?.cut()
+      connection?.disconnect()
       await readLoop
     },
   }

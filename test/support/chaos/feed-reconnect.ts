@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { openTestStore, readLogOf } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { findFeedDifferences } from './feed-differences.js'
@@ -36,10 +36,14 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
   let isStopped = false
   try {
     instance = await spawnInstance(environment, 'one', store.url)
-    const initialEventCount = (await readLogOf(store.url, 'room-')).length
+    const initialEventCount = (await readStoreEvents(store.url, 'room-')).length
     const { cursor: after } = (await clients.get('/v1/events?after=now')).body as { cursor: string }
-    const watchedRoomId = `${environment.run}-watched`
-    const buildReaderOptions = (query: object) => ({ service: environment.next, secret: environment.secret, query: { after, ...query } })
+    const watchedRoomId = `${environment.runId}-watched`
+    const buildReaderOptions = (query: object) => ({
+      service: environment.nextInstanceUrl,
+      secret: environment.secret,
+      query: { after, ...query },
+    })
     readers = {
       'unfiltered subscriber': subscribe(buildReaderOptions({}), planDisconnects(createSeededRandom(seed + 101), reconnects)),
       'type-filtered subscriber': subscribe(
@@ -53,7 +57,7 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
       'page reader': pollFeedPages(buildReaderOptions({}), planPageTimeouts(createSeededRandom(seed + 104))),
     }
     const writers = [
-      runLoad(environment, clients, { seed, actions: Infinity, before: async () => (await delay(150), !isStopped) }),
+      runLoad(environment, clients, { seed, actions: Infinity, beforeAction: async () => (await delay(150), !isStopped) }),
       sendCallbacks(watchedRoomId, clients, () => isStopped),
     ]
     for (let restart = 0; restart < restarts; restart += 1) {
@@ -84,7 +88,7 @@ export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, max
     await delay(300)
     await Promise.all(Object.values(readers).map((reader) => reader.stop()))
     // The service may have recorded more events on its own since then, and readers that were still connected received them too.
-    const finalExpected = groupExpectedByReader((await readLogOf(store.url, 'room-')).slice(initialEventCount))
+    const finalExpected = groupExpectedByReader((await readStoreEvents(store.url, 'room-')).slice(initialEventCount))
     const getExpectedEvents = (name: string, received: readonly ReceivedFeedEvent[]) =>
       finalExpected[name]!.slice(0, Math.max(received.length, expected[name]!.length))
     const streamCursors = readers['unfiltered subscriber']!.received.map(({ cursor }) => cursor)
@@ -147,13 +151,13 @@ const planPageTimeouts =
 /** Sends a steady stream of callbacks for one room. */
 const sendCallbacks = async (
   RoomId: string,
-  { callback }: ReturnType<typeof createChaosClients>,
+  { sendCallback }: ReturnType<typeof createChaosClients>,
   shouldStop: () => boolean,
 ): Promise<void> => {
   for (let n = 0; !shouldStop(); n += 1) {
     const RoomInfo = { RoomId, RoomName: `Größe ${n} 🎤` }
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', Operator_Account: 'erik', EventTime: Date.now(), RoomInfo }
-    await callback(body)
+    await sendCallback(body)
     await delay(30)
   }
 }
@@ -182,10 +186,10 @@ const readWhenStable = async <T>(
 ): Promise<{ ledger: readonly RecordedEvent[]; pages: T }> => {
   for (const deadline = Date.now() + waitTimeoutMs; ;) {
     // Read the ledger first, so that anything written while the pages are being read shows up as growth.
-    const ledger = (await readLogOf(url, 'room-')).slice(initialEventCount)
+    const ledger = (await readStoreEvents(url, 'room-')).slice(initialEventCount)
     const pages = await read()
     await delay(1500)
-    const isStable = (await readLogOf(url, 'room-')).length === initialEventCount + ledger.length
+    const isStable = (await readStoreEvents(url, 'room-')).length === initialEventCount + ledger.length
     if (isStable) {
       return { pages, ledger }
     }

@@ -6,9 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
 import { buildLoadCallback, percentile } from '../vendor-load.js'
-import { residentMb } from '../process-stats.js'
-import { callWith, sdkAppId, settingsFor, token, writeKey } from '../settings-for.js'
-import { serve, urlOf, type Program } from '../program.js'
+import { readResidentMb } from '../process-stats.js'
+import { createApiCaller, sdkAppId, buildTestSettings, token, writeKey } from '../test-settings.js'
+import { serve, waitForUrl, type Program } from '../program.js'
 
 export interface FloodOptions {
   readonly seconds: number
@@ -127,7 +127,7 @@ const startMonitor = (url: string, secret: string, pid: number) => {
         }
         readLatencies.push(performance.now() - sentAt)
       }
-      memory.push({ minute: (performance.now() - startTime) / 60_000, mb: residentMb(pid) })
+      memory.push({ minute: (performance.now() - startTime) / 60_000, mb: readResidentMb(pid) })
       await delay(100)
     }
   })()
@@ -151,11 +151,11 @@ const computeMemoryGrowthRate = (memory: readonly { minute: number; mb: number }
 const startProgram = async (directory: string): Promise<{ program: Program; url: string; secret: string }> => {
   const { secret } = await writeKey(directory)
   const program = serve(directory, {
-    ...settingsFor(directory),
+    ...buildTestSettings(directory),
     EVENT_STORE_URL: `sqlite:${join(directory, 'room-ledger.db')}`,
     NODE_ENV: 'production',
   })
-  return { program, url: await urlOf(program), secret }
+  return { program, url: await waitForUrl(program), secret }
 }
 
 /** Measures the service's throughput, sends a multiple of that rate, and compares the ledger with the responses. */
@@ -174,7 +174,7 @@ export const runFloodScenario = async ({ seconds, measureSeconds, rateMultiplier
     await sender.sendAtRate(rate * rateMultiplier, seconds)
     const { readLatencies, readFailures, memory } = await monitor.stop()
     await sender.close()
-    const readiness = await callWith(service.secret)(`${service.url}/health/ready`, 'GET')
+    const readiness = await createApiCaller(service.secret)(`${service.url}/health/ready`, 'GET')
     program.kill('SIGTERM')
     const { code } = await program.ended
 

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { createSeededRandom } from '../../double/seeded-random.js'
 import { startReceiver, type Delivery } from '../receiver.js'
-import { openTestStore, readLogOf } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { createChaosEnvironment } from './environment.js'
 import { startKillableInstances } from './killable-instances.js'
@@ -43,9 +43,9 @@ export const runForwardingKillScenario = async ({ seed, callbacks, kills }: Forw
       return
     }
     if (nextMode === 'refusing') {
-      await backend.refuse()
+      await backend.stopListening()
     } else if (mode === 'refusing') {
-      await backend.listenAgain()
+      await backend.resumeListening()
     }
     mode = nextMode
   }
@@ -58,18 +58,18 @@ export const runForwardingKillScenario = async ({ seed, callbacks, kills }: Forw
     await setMode('healthy')
   })()
   const readRecordedCallbacks = async () =>
-    (await readLogOf(store.url, `room-${environment.run}`)).flatMap(({ stream, metadata }: RecordedEvent) => {
+    (await readStoreEvents(store.url, `room-${environment.runId}`)).flatMap(({ stream, metadata }: RecordedEvent) => {
       const { body } = (metadata['callback'] ?? {}) as { readonly body?: string }
       return body === undefined ? [] : [{ stream, body }]
     })
   try {
-    const { callback } = createChaosClients(environment)
+    const { sendCallback } = createChaosClients(environment)
     let sentCount = 0
     const sendCallbacks = async (worker: number, upTo: number): Promise<void> => {
       while (sentCount < upTo) {
         const n = (sentCount += 1)
-        const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % (rooms / 4)}`, RoomName: `名 ${n}` }
-        await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as {
+        const RoomInfo = { RoomId: `${environment.runId}-${worker}-${n % (rooms / 4)}`, RoomName: `名 ${n}` }
+        await sendCallback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as {
           CallbackCommand: string
         })
       }

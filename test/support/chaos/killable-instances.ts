@@ -1,4 +1,4 @@
-import { residentMb } from '../process-stats.js'
+import { readResidentMb } from '../process-stats.js'
 import { engineUnderTest } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import type { ChaosEnvironment } from './environment.js'
@@ -46,7 +46,7 @@ export const startKillableInstances = async (
     ],
     /** Returns the resident memory of the largest instance, in megabytes. */
     residentMb: (): number =>
-      Math.max(0, ...[...running.values()].flatMap(({ program }) => (program.hasEnded() ? [] : [residentMb(program.pid) || 0]))),
+      Math.max(0, ...[...running.values()].flatMap(({ program }) => (program.hasEnded() ? [] : [readResidentMb(program.pid) || 0]))),
     end,
   }
 }

@@ -32,7 +32,7 @@ export const runLeaderKillScenario = ({
   withTwoInstances({ eventStoreUrl: cluster.url }, async (environment, clients, instances) => {
     const random = createSeededRandom(seed)
     let isStopped = false
-    const load = runLoad(environment, clients, { seed, actions: Infinity, before: () => !isStopped })
+    const load = runLoad(environment, clients, { seed, actions: Infinity, beforeAction: () => !isStopped })
     const readiness = instances.map(({ url }) => monitorReadiness(url))
     const waitUntilStable = (ms: number) => Promise.all(readiness.map((monitor) => monitor.waitUntilStable(ms)))
     const failovers: Failover[] = []

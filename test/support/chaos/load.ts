@@ -1,5 +1,5 @@
 import { createSeededRandom } from '../../double/seeded-random.js'
-import type { CommandKind } from '../steps.js'
+import type { CommandKind } from '../room-steps.js'
 import type { SentCommand, ChaosClients } from './clients.js'
 import type { ChaosEnvironment } from './environment.js'
 
@@ -8,7 +8,7 @@ export interface LoadOptions {
   /** The total number of commands, vendor actions, and callbacks. */
   readonly actions: number
   /** Called before each action. It may delay the action, or return `false` to end the load. */
-  readonly before?: (index: number) => Promise<boolean | void> | boolean | void
+  readonly beforeAction?: (index: number) => Promise<boolean | void> | boolean | void
   /** The fraction of commands that have no Idempotency-Key. Defaults to 0. */
   readonly keylessFraction?: number
   /** The fraction of rooms that reuse the ID of the room that was just destroyed. Defaults to 0. */
@@ -22,8 +22,12 @@ const workerCount = 16
 const actionsPerRoom = 15
 
 /** Generates load with 16 workers. Ten send commands and act directly at the vendor, and the other six send synthetic callbacks. */
-export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, options: LoadOptions): Promise<readonly SentCommand[]> => {
-  const { seed, actions, before = () => undefined, keylessFraction = 0, roomReuseFraction = 0 } = options
+export const runLoad = async (
+  { runId }: ChaosEnvironment,
+  clients: ChaosClients,
+  options: LoadOptions,
+): Promise<readonly SentCommand[]> => {
+  const { seed, actions, beforeAction = () => undefined, keylessFraction = 0, roomReuseFraction = 0 } = options
   const commands: SentCommand[] = []
   let startedActions = 0
   const claimAction = async (): Promise<boolean> => {
@@ -31,22 +35,22 @@ export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, 
       return false
     }
     startedActions += 1
-    return (await before(startedActions)) !== false
+    return (await beforeAction(startedActions)) !== false
   }
 
   const runCommandWorker = async (worker: number): Promise<void> => {
     const random = createSeededRandom(seed + worker)
     const sendCommand = async (kind: CommandKind, roomId: string, body: object): Promise<SentCommand> => {
       // Draw no random number when `keylessFraction` is 0, so that the option does not shift a seed's random sequence.
-      const key = keylessFraction > 0 && random() < keylessFraction ? null : `${run}-${worker}-${commands.length}`
+      const key = keylessFraction > 0 && random() < keylessFraction ? null : `${runId}-${worker}-${commands.length}`
       const sentCommand: SentCommand = { key, kind, roomId, body, sentAt: performance.now(), statuses: [] }
       commands.push(sentCommand)
-      return clients.command(sentCommand, random() < 0.3 ? 2 : 0)
+      return clients.sendCommand(sentCommand, random() < 0.3 ? 2 : 0)
     }
     let roomId = ''
     for (let room = 0; ; room += 1) {
       if (room === 0 || roomReuseFraction === 0 || random() >= roomReuseFraction) {
-        roomId = `${run}-c${worker}-${room}`
+        roomId = `${runId}-c${worker}-${room}`
       }
       for (let step = 0; step < actionsPerRoom; step += 1) {
         if (!(await claimAction())) {
@@ -71,9 +75,9 @@ export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, 
         } else if (choice < 0.75) {
           await sendCommand('change-owner', roomId, { newOwner: `owner-${uniqueValue}` })
         } else if (choice < 0.9) {
-          await clients.act(roomId, { action: 'rename', roomName: `client ${uniqueValue}` })
+          await clients.actAtVendor(roomId, { action: 'rename', roomName: `client ${uniqueValue}` })
         } else {
-          await clients.act(roomId, { action: 'transferOwner', newOwner: `client-${uniqueValue}` })
+          await clients.actAtVendor(roomId, { action: 'transferOwner', newOwner: `client-${uniqueValue}` })
         }
       }
     }
@@ -86,12 +90,12 @@ export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, 
     const sentCallbacks: ReturnType<typeof buildCallback>[] = []
     for (let step = 0; await claimAction(); step += 1) {
       const duplicate = sentCallbacks.length > 0 && random() < 0.15 ? sentCallbacks[Math.floor(random() * sentCallbacks.length)] : undefined
-      const RoomId = `${run}-t${group}-${Math.floor(step / (2 * actionsPerRoom))}`
+      const RoomId = `${runId}-t${group}-${Math.floor(step / (2 * actionsPerRoom))}`
       const body = duplicate ?? buildCallback(RoomId, `${worker}-${step}`, random())
       if (!duplicate) {
         sentCallbacks.push(body)
       }
-      await clients.callback(body)
+      await clients.sendCallback(body)
     }
   }
 

@@ -19,7 +19,7 @@ export interface Relay {
   readonly url: string
   readonly exchanges: readonly Exchange[]
   /** Whether every request has completed or been abandoned. */
-  idle(): boolean
+  isIdle(): boolean
   close(): Promise<void>
 }
 
@@ -72,7 +72,7 @@ export const createRelay = async (
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     exchanges,
-    idle: () => inFlight === 0,
+    isIdle: () => inFlight === 0,
     close: async () => {
       server.close()
       server.closeAllConnections()

@@ -28,7 +28,7 @@ export const runServerKillScenario = ({
   withTwoInstances({ eventStoreUrl: server.url }, async (environment, clients, instances) => {
     const random = createSeededRandom(seed)
     let isStopped = false
-    const load = runLoad(environment, clients, { seed, actions: Infinity, before: () => !isStopped })
+    const load = runLoad(environment, clients, { seed, actions: Infinity, beforeAction: () => !isStopped })
     const recoveries: ServerRecovery[] = []
     try {
       for (let killIndex = 0; killIndex < times; killIndex += 1) {

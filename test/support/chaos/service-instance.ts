@@ -25,7 +25,7 @@ export const spawnInstance = async (
   const program = serve(directory, environment.env(name, eventStoreUrl, overrides))
   let hasExited = false
   void program.ended.then(() => (hasExited = true))
-  const [, url] = await program.shows(/listening on (http[^\s",]+)/).catch((error: unknown) => {
+  const [, url] = await program.waitForOutput(/listening on (http[^\s",]+)/).catch((error: unknown) => {
     program.kill('SIGKILL')
     throw error
   })

@@ -7,10 +7,10 @@ import { fileURLToPath } from 'node:url'
 import { buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
 import { waitUntilServiceIdle } from '../wait-until-idle.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb } from '../process-stats.js'
-import { serve, urlOf, type Program } from '../program.js'
-import { settingsFor, writeKey } from '../settings-for.js'
-import { readLogOf } from '../test-store.js'
+import { readResidentMb } from '../process-stats.js'
+import { serve, waitForUrl, type Program } from '../program.js'
+import { buildTestSettings, writeKey } from '../test-settings.js'
+import { readStoreEvents } from '../test-store.js'
 
 export interface SiegeOptions {
   readonly connections: number
@@ -31,11 +31,11 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
   let program: Program | undefined
   let clientProcess: ChildProcess | undefined
   try {
-    await writeManyEvents({ file, folder: directory, count: events, rooms, startedAt })
+    await writeManyEvents({ file, directory, count: events, rooms, startedAt })
     const { secret } = await writeKey(directory)
-    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    program = serve(directory, { ...buildTestSettings(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     await waitUntilServiceIdle(program, url, secret)
     const vendor = createCallbackClient(url, 64)
     const memory: number[] = []
@@ -63,7 +63,7 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
         track(measure(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
         if (tick % 5 === 0) {
           track(measure(health, () => fetch(`${url}/health/live`).then(assertOk)))
-          memory.push(residentMb(pid))
+          memory.push(readResidentMb(pid))
         }
         await delay(1000 / rate)
       }
@@ -83,7 +83,7 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
     await vendor.close()
 
     const storedCounts = new Map<number, number>()
-    for (const { metadata } of await readLogOf(`sqlite:${file}`, 'room-')) {
+    for (const { metadata } of await readStoreEvents(`sqlite:${file}`, 'room-')) {
       const n = Date.parse(String(metadata['occurredAt'])) - startedAt
       storedCounts.set(n, (storedCounts.get(n) ?? 0) + 1)
     }
@@ -127,5 +127,7 @@ const formatPercentiles = (latencies: readonly number[]): string => {
 
 const startClientProcess = (): ChildProcess => {
   const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-  return fork(resolvePath('./siege-crowd.ts'), { execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')] })
+  return fork(resolvePath('./siege-client-process.ts'), {
+    execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')],
+  })
 }

@@ -1,13 +1,13 @@
-import { isAll } from '../random-cases.js'
+import { isFullTestRun } from '../random-cases.js'
 
 /** `npm run chaos` runs the suites at full size, and `npm test` runs a small sample of each. */
-export const isFull = process.env['CHAOS_SIZE'] === 'full'
+export const isFullSize = process.env['CHAOS_SIZE'] === 'full'
 
 /** Selects the sample or full-size parameters for a suite. */
-export const sized = <Size>({ sample, full }: { readonly sample: Size; readonly full: Size }): Size => (isFull ? full : sample)
+export const sized = <Size>({ sample, full }: { readonly sample: Size; readonly full: Size }): Size => (isFullSize ? full : sample)
 
 /** Reads a number from an environment variable, with a default. */
 export const numberFromEnv = (variable: string, defaultValue: number): number => Number(process.env[variable] ?? defaultValue)
 
 /** The random seed. Set CHAOS_SEED to repeat the random choices of an earlier run. */
-export const seed = numberFromEnv('CHAOS_SEED', isFull || isAll ? Date.now() % 1_000_000 : 1)
+export const seed = numberFromEnv('CHAOS_SEED', isFullSize || isFullTestRun ? Date.now() % 1_000_000 : 1)

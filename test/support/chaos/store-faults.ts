@@ -81,7 +81,7 @@ export const runStoreFaultScenario = async ({
     const commands = await runLoad(environment, clients, {
       seed,
       actions,
-      before: (index) => {
+      beforeAction: (index) => {
         const faultChoice = faultSchedule.get(index)
         if (faultChoice === undefined) {
           return
@@ -92,7 +92,7 @@ export const runStoreFaultScenario = async ({
       },
     })
     await faultQueue
-    const injectedFaults = double.faults.met.length + injectedServerFaults
+    const injectedFaults = double.faults.injected.length + injectedServerFaults
     double.faults.clear()
     const result = await verifyRun(environment, clients, commands, { eventStoreUrl: double.url })
     return {

@@ -7,7 +7,7 @@ import { startService } from '../../../apps/service/src/startup/start.js'
 import type { RecordedEvent } from '#store'
 import { openSqliteEventStore, UnusableStoreFileError } from '#store/sqlite'
 import { buildLoadCallback, createCallbackClient } from '../vendor-load.js'
-import { settingsFor } from '../settings-for.js'
+import { buildTestSettings } from '../test-settings.js'
 import { createSeededRandom, type SeededRandom } from '../../double/seeded-random.js'
 import { copyStore, damageRandomFile } from './damage.js'
 
@@ -29,7 +29,7 @@ const file = 'room-ledger.db'
 const rooms = 12
 
 const buildEnv = (directory: string) => ({
-  ...settingsFor(directory),
+  ...buildTestSettings(directory),
   DATA_DIR: join(directory, 'derived'),
   EVENT_STORE_URL: `sqlite:${join(directory, file)}`,
   LOG_LEVEL: 'silent',

@@ -44,7 +44,7 @@ export const runInstanceKillScenario = ({
     const commands = await runLoad(environment, clients, {
       seed,
       actions,
-      before: (index) => void (index === Math.floor(actions / 2) && (kill = victim.kill())),
+      beforeAction: (index) => void (index === Math.floor(actions / 2) && (kill = victim.kill())),
     })
     await kill
     const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl })
@@ -60,7 +60,7 @@ export const runSharedKeyScenario = ({
   withTwoInstances({ eventStoreUrl, ...otherOptions }, async (environment, clients, instances) => {
     const sendToBoth = async (key: string, kind: SentCommand['kind'], roomId: string, body: object): Promise<SentCommand[]> => {
       const buildCommand = (): SentCommand => ({ key, kind, roomId, body, sentAt: performance.now(), statuses: [] })
-      return Promise.all(instances.map(({ url }) => clients.command(buildCommand(), 0, () => url)))
+      return Promise.all(instances.map(({ url }) => clients.sendCommand(buildCommand(), 0, () => url)))
     }
     const commands: SentCommand[] = []
     const mismatches: string[] = []
@@ -73,7 +73,7 @@ export const runSharedKeyScenario = ({
     }
     await Promise.all(
       Array.from({ length: keys }, async (_, index) => {
-        const roomId = `${environment.run}-k${index}`
+        const roomId = `${environment.runId}-k${index}`
         await sendAndCompare(`${roomId}-create`, 'create-room', roomId, { roomId, seatTemplate: 'Karaoke', owner: 'anna' })
         await sendAndCompare(`${roomId}-owner`, 'change-owner', roomId, { newOwner: 'ben' })
         await sendAndCompare(`${roomId}-destroy`, 'destroy-room', roomId, {})

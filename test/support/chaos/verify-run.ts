@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { isDeepStrictEqual } from 'node:util'
-import { readLogOf } from '../test-store.js'
+import { readStoreEvents } from '../test-store.js'
 import type { SentCommand, ChaosClients } from './clients.js'
 import type { ChaosEnvironment } from './environment.js'
 import { checkGuarantees } from './check-guarantees.js'
@@ -45,11 +45,11 @@ export const verifyRun = async (
   }
 
   await environment.sandbox.idle()
-  await expectEventually('no callback is in flight', async () => environment.callbacks.idle(), Boolean)
+  await expectEventually('no callback is in flight', async () => environment.callbacks.isIdle(), Boolean)
   const outcomeCounts: Record<string, number> = { confirmed: 0, rejected: 0 }
   const operations = new Set(commands.flatMap(({ operationId }) => operationId ?? []))
   // Clients never learned the IDs of some operations, because the connection dropped and they had no idempotency key to retry with.
-  for (const { type, data } of await readLogOf(eventStoreUrl, `room-${environment.run}`)) {
+  for (const { type, data } of await readStoreEvents(eventStoreUrl, `room-${environment.runId}`)) {
     if (type.endsWith('Requested')) {
       operations.add(String(data['operationId']))
     }
@@ -85,7 +85,7 @@ export const verifyRun = async (
     )
   }
 
-  const log = await readLogOf(eventStoreUrl, `room-${environment.run}`)
+  const log = await readStoreEvents(eventStoreUrl, `room-${environment.runId}`)
   for (const [roomId, ids] of groupFactIdsByRoom(log)) {
     await expectEventually(
       `the history of ${roomId} has each fact once`,
@@ -124,9 +124,9 @@ export const verifyRun = async (
 }
 
 /** Returns the vendor's view of the latest life of each room in this run. */
-export const fetchVendorRooms = async ({ sandbox, run }: ChaosEnvironment): Promise<Map<string, Row>> => {
+export const fetchVendorRooms = async ({ sandbox, runId }: ChaosEnvironment): Promise<Map<string, Row>> => {
   const { items } = (await (await fetch(`${sandbox.url}/_sandbox/rooms`)).json()) as { items: Row[] }
-  const runRooms = items.filter(({ roomId }) => String(roomId).startsWith(run)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
+  const runRooms = items.filter(({ roomId }) => String(roomId).startsWith(runId)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
   return new Map(runRooms.map((room) => [String(room['roomId']), room]))
 }
 

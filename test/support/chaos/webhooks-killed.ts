@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { openTestStore, readLogOf } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { startKillableInstances } from './killable-instances.js'
@@ -37,23 +37,23 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
     const { request, requestForAll } = createWebhookClient(environment, count)
     for (const [index, receiver] of receivers.entries()) {
       const batch = index % 2 === 0 ? {} : { batch: 100 }
-      const { secret } = (await request('PUT', `${environment.run}-${index}`, { url: receiver.url, from: 'now', ...batch })) as {
+      const { secret } = (await request('PUT', `${environment.runId}-${index}`, { url: receiver.url, from: 'now', ...batch })) as {
         secret: string
       }
       receiver.setSecret(secret)
     }
-    const initialEventCount = (await readLogOf(store.url, 'room-')).length
+    const initialEventCount = (await readStoreEvents(store.url, 'room-')).length
 
-    const { callback } = createChaosClients(environment)
+    const { sendCallback } = createChaosClients(environment)
     const startTime = performance.now()
     const elapsedSeconds = () => Math.round((performance.now() - startTime) / 1000)
     let sentCount = 0
     const sendCallbacks = async (_: unknown, worker: number): Promise<void> => {
       while (sentCount < events) {
         const n = (sentCount += 1)
-        const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % roomsPerWorker}`, RoomName: `name ${n}` }
+        const RoomInfo = { RoomId: `${environment.runId}-${worker}-${n % roomsPerWorker}`, RoomName: `name ${n}` }
         const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo }
-        if (!(await callback(body))) {
+        if (!(await sendCallback(body))) {
           callbackFailures.push('a callback was never acknowledged')
         }
       }
@@ -73,7 +73,7 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
       receiver.repair()
     }
     await requestForAll('POST', '/resume')
-    const ledger = (await readLogOf(store.url, 'room-')).slice(initialEventCount)
+    const ledger = (await readStoreEvents(store.url, 'room-')).slice(initialEventCount)
     const lastRevisions = new Map(ledger.map(({ stream, revision }) => [stream.slice('room-'.length), revision]))
     const findIncompleteReceivers = () =>
       receivers.flatMap(({ failureMode, rooms }, index) => {
@@ -118,7 +118,7 @@ const createWebhookClient = (environment: ChaosEnvironment, count: number) => {
   /** Retries the request up to 50 times until an instance responds successfully. */
   const request = async (method: string, path: string, body?: object): Promise<unknown> => {
     for (let attempt = 0; ; attempt += 1) {
-      const response = await fetch(`${environment.next()}/v1/webhooks/${path}`, {
+      const response = await fetch(`${environment.nextInstanceUrl()}/v1/webhooks/${path}`, {
         method,
         headers: { Authorization: `Bearer ${environment.secret}`, ...(body && { 'Content-Type': 'application/json' }) },
         ...(body && { body: JSON.stringify(body) }),
@@ -137,7 +137,7 @@ const createWebhookClient = (environment: ChaosEnvironment, count: number) => {
     request,
     requestForAll: async (method: string, path = ''): Promise<void> => {
       for (let index = 0; index < count; index += 1) {
-        await request(method, `${environment.run}-${index}${path}`)
+        await request(method, `${environment.runId}-${index}${path}`)
       }
     },
   }

@@ -5,7 +5,7 @@ import { toCanonicalJson, toMerkleLeaf } from '#audit'
 import { formatExportRow, type ExportFooter, type ExportFilter, type ExportRow } from '../../src/export/index.js'
 import { findFirstLeafDifference } from '../../src/export/format.js'
 import { redactEvent, buildNumberedEvent, buildEvents, createFakeLedger, withErasure } from './support/export-fixture.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 
 const ledger = createFakeLedger(buildEvents(24, 4))
 const filters: readonly ExportFilter[] = [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }, { account: 'account-5' }]
@@ -91,7 +91,7 @@ describe('export verification under random changes', () => {
           expect(matchingFindings, `${name}: ${JSON.stringify(findings)}`).not.toEqual([])
         },
       ),
-      { numRuns: casesOf(400) },
+      { numRuns: scaleCaseCount(400) },
     )
   })
 
@@ -102,7 +102,7 @@ describe('export verification under random changes', () => {
         const rearrangedText = lineIndexes.map((index) => lines[index % lines.length]).join('')
         expect((await ledger.verify(rearrangedText)).ok).toBe(rearrangedText === text)
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -115,7 +115,7 @@ describe('export verification under random changes', () => {
         bytes[at % bytes.length]! ^= bitMask
         expect((await ledger.verify(bytes)).ok).toBe(false)
       }),
-      { numRuns: casesOf(1_000) },
+      { numRuns: scaleCaseCount(1_000) },
     )
   })
 
@@ -126,7 +126,7 @@ describe('export verification under random changes', () => {
         const { findings } = await ledger.verify(text.slice(0, at % text.trimEnd().length))
         expect(findings.map(({ kind }) => kind)).toContain('truncated')
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 })
@@ -213,7 +213,7 @@ describe('findFirstLeafDifference', () => {
         const index = Array.from({ length }, (_, index) => index).find((index) => expectedLeaves[index] !== actualLeaves[index])
         expect(difference?.index).toBe(index)
       }),
-      { numRuns: casesOf(2_000) },
+      { numRuns: scaleCaseCount(2_000) },
     )
   })
 

@@ -2,10 +2,10 @@ import { onTestFinished } from 'vitest'
 import type { EventStore } from '#store'
 import { createCheckpointSigner, openCheckpointStream, type CheckpointSigner } from '../../src/index.js'
 import type { CheckpointSignerOptions } from '../../src/checkpoints/checkpoint-signer.js'
-import { startAuditLog, type adoptTestKey } from './ledger.js'
+import { startAuditLog, type registerTestKey } from './ledger.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
-export type TestSigningKey = Awaited<ReturnType<typeof adoptTestKey>>
+export type TestSigningKey = Awaited<ReturnType<typeof registerTestKey>>
 
 /** Creates a checkpoint signer for the store, with its own audit log. */
 export const createTestSigner = async (store: EventStore, key: TestSigningKey, options: Partial<CheckpointSignerOptions> = {}) => {
@@ -26,7 +26,7 @@ export const createTestSigner = async (store: EventStore, key: TestSigningKey, o
 export const readSignedCheckpoints = (store: EventStore) => openCheckpointStream(store).page(500)
 export const readCheckpointSizes = async (store: EventStore): Promise<number[]> =>
   (await readSignedCheckpoints(store)).map(({ size }) => size).toReversed()
-export const captureRefusal = (signer: CheckpointSigner) =>
+export const captureSigningError = (signer: CheckpointSigner) =>
   signer.checkpointNow().then(
     () => undefined,
     (error: unknown) => error,

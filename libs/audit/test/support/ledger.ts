@@ -73,7 +73,7 @@ export const startAuditLog = async (
 export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expect(await auditLog.catchUp(10_000)).toBe(true)
 
 /** Generates a key and registers it as the ledger's first key. */
-export const adoptTestKey = async (store: EventStore) => {
+export const registerTestKey = async (store: EventStore) => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const verifier = createNoteVerifier(origin, createPublicKey(privateKey))
   expect(await registerSigningKey({ store, verifier, statements: undefined, now: () => new Date().toISOString() })).toMatchObject({

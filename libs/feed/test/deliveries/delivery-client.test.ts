@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createServer as createTlsServer } from 'node:https'
 import { BlockList, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
-import { makeCertificate } from '../../../../test/double/certificate.js'
+import { createCertificate } from '../../../../test/double/certificate.js'
 import type { DeliveryAllowlist } from '../../src/deliveries/target-allowlist.js'
 import { createDeliveryClient, type DeliveryNetworkOptions } from '../../src/deliveries/delivery-client.js'
 import { emptyAllowlist } from './empty-allowlist.js'
@@ -187,7 +187,7 @@ describe('the Retry-After parser (RFC 9110, section 10.2.3)', () => {
 
 describe('the delivery client, over TLS', () => {
   const startTlsServer = async (expiresAt?: Date) => {
-    const { cert, key, remove } = await makeCertificate(expiresAt)
+    const { cert, key, remove } = await createCertificate(expiresAt)
     remove()
     const port = await listen(createTlsServer({ cert, key }, (_request, response) => response.writeHead(204).end()))
     return { cert, port }

@@ -10,11 +10,11 @@ export interface InstancesOptions {
   readonly target: ReturnType<typeof createFlakyTarget>
   readonly batch: number
   /** Advances the simulated clock. */
-  readonly pass: (ms: number) => Promise<unknown>
+  readonly advanceClock: (ms: number) => Promise<unknown>
 }
 
 /** Simulates instances that deliver one after another, each resuming from the saved state. Violated invariants are added to `broken`. */
-export const createInstances = ({ log, target, batch, pass }: InstancesOptions) => {
+export const createInstances = ({ log, target, batch, advanceClock }: InstancesOptions) => {
   let savedState = createDeliveryState('0')
   let requestCount = 0
   const broken = new Set<string>()
@@ -22,7 +22,7 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
 
   /** Checks that every event behind the main cursor was delivered, was skipped, or is counted in its lane's backlog. */
   const checkInvariants = ({ place, lanes }: DeliveryState): void => {
-    const finishedPayloads = new Set([...target.arrived, ...skippedEvents].map(({ payload }) => payload))
+    const finishedPayloads = new Set([...target.receivedEvents, ...skippedEvents].map(({ payload }) => payload))
     const backlogByLane = new Map<string, number>()
     for (const { lane, payload } of log.events) {
       if (payload > Number(place)) {
@@ -100,7 +100,7 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
       }
       // The slowest simulated response takes 10 seconds, so wait longer than that.
       if (failure !== 'killed') {
-        await pass(11_000)
+        await advanceClock(11_000)
       }
       abortController.abort()
       if (failure === 'stopped') {
@@ -113,8 +113,8 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     start,
     broken,
     state: (): DeliveryState => savedState,
-    sent: () => requestCount,
-    change: (state: DeliveryState): void => void (savedState = state),
+    getRequestCount: () => requestCount,
+    setState: (state: DeliveryState): void => void (savedState = state),
     skip: async (event: SimulatedEvent): Promise<void> => {
       const nextState = await log.skip(event, savedState)
       if (typeof nextState === 'string') {

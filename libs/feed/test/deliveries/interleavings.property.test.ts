@@ -5,13 +5,13 @@ import { runPusher } from '../../src/deliveries/pusher.js'
 import { createDeliveryState, resetRetries } from '../../src/deliveries/delivery-state.js'
 import { createInstances, type InstanceFailure } from './instances.js'
 import { createGrowingLog, createFlakyTarget } from './simulation.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 
 const logArbitrary = fc.constantFrom(2, 12, 300).chain((rooms) =>
   fc.record({
     rooms: fc.array(fc.option(fc.nat(rooms - 1).map(String), { freq: 5 }), { minLength: 1, maxLength: 400, size: 'max' }),
-    every: fc.constantFrom(0, 10, 100),
-    looksAt: fc.constantFrom(1, 7, 1_000),
+    intervalMs: fc.constantFrom(0, 10, 100),
+    scanLimit: fc.constantFrom(1, 7, 1_000),
   }),
 )
 const targetArbitrary = fc.record({
@@ -34,7 +34,7 @@ const restarts = fc.array(
 describe('the delivery loop, in simulated time', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], fakeNodeBuiltins: true }))
   afterEach(() => void vi.useRealTimers())
-  const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms)
+  const advanceClock = (ms: number) => vi.advanceTimersByTimeAsync(ms)
 
   it("delivers each room's events in order despite failures, restarts, and skips", async () => {
     const batchSizes = fc.integer({ min: 1, max: 20 })
@@ -47,15 +47,15 @@ describe('the delivery loop, in simulated time', () => {
         async (logOptions, { failing, ...targetOptions }, batch, restartPlan) => {
           const log = createGrowingLog(logOptions)
           const target = createFlakyTarget({ ...targetOptions, failing: (lane) => failing[Number(lane) % failing.length]! })
-          const instances = createInstances({ log, target, batch, pass })
+          const instances = createInstances({ log, target, batch, advanceClock })
 
           for (const { afterMs, ending, change, skipped } of restartPlan) {
             const endInstance = instances.start()
-            await pass(afterMs)
+            await advanceClock(afterMs)
             await endInstance(ending)
             const event = log.events.find(({ payload }) => payload > skipped)
             if (change === 'resume') {
-              instances.change(resetRetries(instances.state(), new Date().toISOString()))
+              instances.setState(resetRetries(instances.state(), new Date().toISOString()))
             }
             if (change === 'skip' && event && event.payload <= log.length()) {
               await instances.skip(event)
@@ -63,27 +63,27 @@ describe('the delivery loop, in simulated time', () => {
           }
           target.repair()
           const endInstance = instances.start()
-          await pass(60_000)
-          const requestCountWhenIdle = instances.sent()
-          await pass(30_000)
+          await advanceClock(60_000)
+          const requestCountWhenIdle = instances.getRequestCount()
+          await advanceClock(30_000)
           await endInstance('stopped')
 
           expect([...instances.broken]).toEqual([])
           expect(instances.state()).toMatchObject({ place: String(logOptions.rooms.length), lanes: {} })
-          expect(instances.sent()).toBe(requestCountWhenIdle)
+          expect(instances.getRequestCount()).toBe(requestCountWhenIdle)
           for (const room of new Set(logOptions.rooms)) {
-            const firstArrivals = [...new Set(target.arrived.filter(({ lane }) => lane === room).map(({ payload }) => payload))]
+            const firstArrivals = [...new Set(target.receivedEvents.filter(({ lane }) => lane === room).map(({ payload }) => payload))]
             expect(firstArrivals).toEqual(firstArrivals.toSorted((a, b) => a - b))
           }
         },
       ),
-      { numRuns: casesOf(60) },
+      { numRuns: scaleCaseCount(60) },
     )
   })
 
   it('saves its state less often when 300 rooms are awaiting retries, but often enough to prevent a failover', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
-    const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
+    const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], intervalMs: 0, scanLimit: 1_000 })
     const now = new Date().toISOString()
     const waitingLane = { after: '0', upTo: 599, waiting: 2, failures: 0, since: now, retryAt: now, why: '' }
     const state = { ...createDeliveryState('600'), lanes: Object.fromEntries(rooms.map((room) => [room, waitingLane])) }
@@ -96,9 +96,9 @@ describe('the delivery loop, in simulated time', () => {
     const abortController = new AbortController()
     const options = { source, send, saveState, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
     const pusherResult = runPusher(state, options, abortController.signal)
-    await pass(18_000)
+    await advanceClock(18_000)
     abortController.abort()
-    await pass(2_000)
+    await advanceClock(2_000)
     expect(await pusherResult).toMatchObject({ lanes: {} })
     const gaps = saveTimes.slice(1).map((time, index) => time - saveTimes[index]!)
     expect(Math.max(...gaps)).toBeLessThan(5_000)

@@ -10,25 +10,25 @@ export interface LogOptions {
   /** The room of each event, or null for an event that does not match the filter. */
   readonly rooms: readonly (string | null)[]
   /** The interval between events in milliseconds. */
-  readonly every: number
+  readonly intervalMs: number
   /** The number of events that one read scans. */
-  readonly looksAt: number
+  readonly scanLimit: number
 }
 
 /** Simulates a log that grows over time. Reads return small pages after a short delay. */
-export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
+export const createGrowingLog = ({ rooms, intervalMs, scanLimit }: LogOptions) => {
   const startedAt = Date.now()
   const events = rooms.flatMap((lane, index): readonly SimulatedEvent[] =>
     lane === null ? [] : [{ lane, revision: index, cursor: String(index + 1), payload: index + 1 }],
   )
-  const length = () => Math.min(rooms.length, every === 0 ? Infinity : Math.floor((Date.now() - startedAt) / every))
+  const length = () => Math.min(rooms.length, intervalMs === 0 ? Infinity : Math.floor((Date.now() - startedAt) / intervalMs))
   const source: DeliverySource<number> = {
     read: async ({ after, lane, limit, waitMs, signal }) => {
       const from = Number(after)
       for (const deadline = Date.now() + waitMs; length() <= from && Date.now() < deadline && !signal.aborted;) {
         await sleep(100, undefined, { signal }).catch(() => undefined)
       }
-      const to = Math.min(length(), from + (lane === undefined ? looksAt : 20 * looksAt))
+      const to = Math.min(length(), from + (lane === undefined ? scanLimit : 20 * scanLimit))
       const isInPage = ({ payload, ...event }: SimulatedEvent) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
       const items = events.filter(isInPage).slice(0, limit)
       await sleep(from % 7)
@@ -74,10 +74,10 @@ export interface TargetOptions {
 export const createFlakyTarget = ({ failing, down: [from, to], chances }: TargetOptions) => {
   const startedAt = Date.now()
   /** The received events in order of arrival, including duplicates. */
-  const arrived: SimulatedEvent[] = []
+  const receivedEvents: SimulatedEvent[] = []
   let isRepaired = false
   return {
-    arrived,
+    receivedEvents,
     repair: (): void => void (isRepaired = true),
     send: async (items: readonly SimulatedEvent[], isCutOff: () => boolean): Promise<DeliveryOutcome> => {
       const chance = isRepaired ? 50 : Number(chances.next().value)
@@ -89,7 +89,7 @@ export const createFlakyTarget = ({ failing, down: [from, to], chances }: Target
         return { ok: false, why: 'cut off' }
       }
       if (!shouldFail && chance !== 0) {
-        arrived.push(...items)
+        receivedEvents.push(...items)
       }
       return shouldFail || isHanging || chance < 10 ? { ok: false, why: '500' } : { ok: true }
     },

@@ -13,7 +13,7 @@ it('does not start the failover timeout until the active instance has events to 
   await consumers.register({ name: 'one', from: 'start', cursor: '0', types: undefined, createdBy: null })
   const { registration } = (await consumers.find('one'))!
   await consumers.saveProgress(registration, { acked: '0', delivered: '0', standing: { lanes: {}, by: 'another' } }, -1)
-  const { source } = createGrowingLog({ rooms: ['a'], every: 20_000, looksAt: 10 })
+  const { source } = createGrowingLog({ rooms: ['a'], intervalMs: 20_000, scanLimit: 10 })
   const send = vi.fn<() => Promise<{ status: number }>>(async () => ({ status: 204 }))
   const abortController = new AbortController()
   onTestFinished(() => abortController.abort())

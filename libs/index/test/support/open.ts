@@ -37,7 +37,7 @@ export const startTestIndex = async (
 /** Waits for the index to catch up, and fails the test if it does not. */
 export const waitUntilCaughtUp = async (roomIndex: RoomIndex): Promise<void> => expect(await roomIndex.catchUp(50_000)).toBe(true)
 
-export const itemsOf = <T>(page: PageResult<T>): readonly T[] => {
+export const getPageItems = <T>(page: PageResult<T>): readonly T[] => {
   if ('refused' in page) {
     throw new Error(page.refused)
   }
@@ -50,7 +50,7 @@ export const readAllPages = <T>(readPage: (cursor: string | undefined) => PageRe
   let cursor: string | undefined
   do {
     const page = readPage(cursor)
-    items.push(...itemsOf(page))
+    items.push(...getPageItems(page))
     cursor = ('nextCursor' in page && page.nextCursor) || undefined
   } while (cursor !== undefined)
   return items

@@ -6,7 +6,7 @@ import type { Fact, Outcome, Request, RoomEventMetadata } from '#room'
 export const at = (second: number): string => new Date(Date.UTC(2026, 2, 26, 17) + second * 1000).toISOString()
 
 /** Derives a deterministic UUID from a name. */
-export const idOf = (name: string): string =>
+export const createDeterministicId = (name: string): string =>
   createHash('sha256')
     .update(name)
     .digest('hex')
@@ -18,7 +18,7 @@ export const roomEvent = (
   second: number,
   overrides: Partial<RoomEventMetadata> & { readonly id?: string } = {},
 ): EventToAppend => {
-  const { id = idOf(JSON.stringify([event, second, overrides])), ...metadata } = overrides
+  const { id = createDeterministicId(JSON.stringify([event, second, overrides])), ...metadata } = overrides
   const fullMetadata = {
     schema: 1,
     occurredAt: at(second),

@@ -11,11 +11,11 @@ describe('the page cache', () => {
         room.read += 1
         return { items: [room.revision, query] }
       })
-    return { room, ask: getPage }
+    return { room, getPage }
   }
 
   it('serves the same query from the cache until the room changes', async () => {
-    const { room, ask: getPage } = setUp()
+    const { room, getPage } = setUp()
     expect([await getPage(), await getPage(), room.read]).toEqual([{ text: '{"items":[3,{}]}' }, { text: '{"items":[3,{}]}' }, 1])
     await getPage({ limit: 1 })
     expect(room.read).toBe(2)
@@ -24,7 +24,7 @@ describe('the page cache', () => {
   })
 
   it.each([3, 50_000])('loads a page only once for concurrent requests when the room has %i events', async (revision) => {
-    const { room, ask: getPage } = setUp(revision)
+    const { room, getPage } = setUp(revision)
     await Promise.all(Array.from({ length: 9 }, () => getPage()))
     expect(room.read).toBe(1)
   })

@@ -18,10 +18,10 @@ import {
   type RoomEvent,
   type RoomState,
 } from '#room'
-import { casesOf } from '../../../../test/support/random-cases.js'
-import { historyFact } from '../../../room/test/fixtures.js'
-import { getQueryTimes, withTotals } from '../../../room/test/ledgers.js'
-import { longRooms } from '../../../room/test/recorded-rooms.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { toHistoryEntry } from '../../../room/test/fixtures.js'
+import { getQueryTimes, withStatistics } from '../../../room/test/ledgers.js'
+import { arbitraryLongRooms } from '../../../room/test/recorded-rooms.js'
 import { readRoomLifeEnds } from '../../src/reading/life-ends.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
 import { readOwnerAt } from '../../src/reading/ownerships.js'
@@ -56,7 +56,7 @@ const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturban
 /** Generates rooms with late and duplicate facts. Removing creates and destroys makes some lives long. */
 const rooms = fc
   .record({
-    events: longRooms,
+    events: arbitraryLongRooms,
     keepEvery: fc.constantFrom(1, 4, 1_000),
     disturbances: fc.array(fc.record({ kind: fc.constantFrom('late', 'late', 'duplicate'), place: fc.nat(200), delay: fc.nat(60) }), {
       maxLength: 6,
@@ -65,7 +65,7 @@ const rooms = fc
   .map(({ events, keepEvery, disturbances }) => {
     const remaining = events
       .filter(({ type }, index) => !['RoomCreated', 'RoomDestroyed'].includes(type) || index % keepEvery === 0)
-      .map((event) => (isFact(event) ? withTotals(event) : event))
+      .map((event) => (isFact(event) ? withStatistics(event) : event))
     return disturbances.reduce(disturb, remaining as readonly RoomEvent[]).map((event, revision) => ({ ...event, revision }))
   })
 
@@ -90,7 +90,7 @@ const toJson = (value: unknown, ...omitted: string[]): unknown =>
 
 const expectSameHistory = async (timeline: RoomTimeline, room: RoomState, query: HistoryQuery): Promise<void> => {
   const { types, from, to, at, knownAt, order, limit } = query
-  const factEntries = readHistory(room.facts.map(historyFact), query)
+  const factEntries = readHistory(room.facts.map(toHistoryEntry), query)
   const callEntries = getRoomStateAsOf(room, { at, knownAt }).state.calls.map(({ revision, type, metadata }) => ({
     revision,
     type,
@@ -153,7 +153,7 @@ const queries = fc.record({
 
 it('returns the same query results as replaying the full history, even with late and duplicate facts', async () => {
   let segmentCount = 0
-  const numRuns = casesOf(400)
+  const numRuns = scaleCaseCount(400)
   const property = fc.asyncProperty(
     rooms,
     fc.integer({ min: 1, max: 5 }),

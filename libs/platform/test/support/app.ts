@@ -76,9 +76,9 @@ export interface RunningApp {
   readonly app: NestFastifyApplication
   readonly http: ReturnType<typeof request>
   /** Returns the parsed log lines so far. */
-  readonly logged: () => readonly Record<string, unknown>[]
+  readonly logEntries: () => readonly Record<string, unknown>[]
   /** Returns the log as one string, for checking that something does not appear in it. */
-  readonly log: () => string
+  readonly logText: () => string
 }
 
 @Module({})
@@ -121,7 +121,7 @@ export const startApp = async ({
   return {
     app,
     http: request(app.getHttpServer()),
-    logged: () => lines.map((line) => JSON.parse(line) as Record<string, unknown>),
-    log: () => lines.join(''),
+    logEntries: () => lines.map((line) => JSON.parse(line) as Record<string, unknown>),
+    logText: () => lines.join(''),
   }
 }

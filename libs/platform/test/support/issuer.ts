@@ -38,18 +38,18 @@ export const startIssuer = async () => {
   })
   let keys: JWK[] = await Promise.all([...keyPairs.keys()].map((alg) => exportPublicJwk(alg, alg)))
   const state = {
-    away: false,
-    speaksFor: undefined as string | undefined,
-    asked: 0,
+    isUnavailable: false,
+    claimedIssuer: undefined as string | undefined,
+    requestCount: 0,
     /** The client authentication methods that the discovery document advertises, and the one that is accepted. */
-    announced: undefined as readonly string[] | undefined,
-    taken: 'client_secret_basic',
+    advertisedAuthMethods: undefined as readonly string[] | undefined,
+    acceptedAuthMethod: 'client_secret_basic',
   }
   /** For each authorization code, the request that it was issued for and the tokens that it is exchanged for. */
   const codes = new Map<string, { params: URLSearchParams; tokens: object }>()
   const server = createServer(async (request, response) => {
-    state.asked += 1
-    if (state.away) {
+    state.requestCount += 1
+    if (state.isUnavailable) {
       return void response.writeHead(503).end()
     }
     response.setHeader('Content-Type', 'application/json')
@@ -59,7 +59,7 @@ export const startIssuer = async () => {
     }
     if (request.url === '/token') {
       const form = new URLSearchParams(await text(request))
-      if (!isClientAuthenticated(state.taken, form, request.headers.authorization)) {
+      if (!isClientAuthenticated(state.acceptedAuthMethod, form, request.headers.authorization)) {
         return void response.writeHead(401, { 'WWW-Authenticate': 'Basic' }).end(JSON.stringify({ error: 'invalid_client' }))
       }
       const { params, tokens } = codes.get(form.get('code') ?? '') ?? {}
@@ -77,9 +77,9 @@ export const startIssuer = async () => {
       // Browsers treat localhost and 127.0.0.1 as different sites.
       authorization_endpoint: `${url.replace('127.0.0.1', 'localhost')}/authorize`,
       token_endpoint: `${url}/token`,
-      token_endpoint_auth_methods_supported: state.announced,
+      token_endpoint_auth_methods_supported: state.advertisedAuthMethods,
     }
-    const body = request.url?.startsWith('/.well-known/') ? { issuer: state.speaksFor ?? url, ...endpoints } : { keys }
+    const body = request.url?.startsWith('/.well-known/') ? { issuer: state.claimedIssuer ?? url, ...endpoints } : { keys }
     response.end(JSON.stringify(body))
   })
   server.listen(0, '127.0.0.1')
@@ -120,7 +120,7 @@ export const startIssuer = async () => {
     publicKey: keys[0]!,
     publicKeyPem: await exportSPKI(keyPairs.get('RS256')!.publicKey),
     /** Issues a token with a secure algorithm that the service does not allow, using a key that declares no algorithm. */
-    tokenOfOtherAlgorithm: async (): Promise<string> => {
+    issueTokenWithUnsupportedAlgorithm: async (): Promise<string> => {
       keys = [...keys, { ...(await exportJWK(keyPairs.get('RS256')!.publicKey)), kid: 'any', use: 'sig' }]
       const key = await importPKCS8(await exportPKCS8(keyPairs.get('RS256')!.privateKey), 'RS512')
       const now = Math.floor(Date.now() / 1000)

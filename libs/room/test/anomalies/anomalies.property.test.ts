@@ -11,7 +11,7 @@ import {
   type RecordedFact,
 } from '../../src/index.js'
 import { arbitraryFactsWithActors, findAnomaliesOfKind } from './fixtures.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
 const findAnomalies = (facts: readonly RecordedFact[]) => findRoomAnomalies('r', foldRoom(facts), { lateMs })
@@ -28,7 +28,7 @@ describe('anomaly detection on randomly generated rooms', () => {
       fc.property(reorderedFacts, ({ facts, order: shuffled, twice: duplicates }) => {
         expect(findAnomalies([...duplicates, ...shuffled])).toEqual(findAnomalies(facts))
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -38,7 +38,7 @@ describe('anomaly detection on randomly generated rooms', () => {
         const renumberedFacts = shuffled.map((fact, revision) => ({ ...fact, revision }))
         expect(findAnomalies(renumberedFacts)).toEqual(findAnomalies(facts))
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -56,7 +56,7 @@ describe('anomaly detection on randomly generated rooms', () => {
           expect([occurredAt, recordedAt]).toEqual([anomalousEntry.at, anomalousEntry.fact.metadata.recordedAt])
         }
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -70,7 +70,7 @@ describe('anomaly detection on randomly generated rooms', () => {
         const reportedActors = findAnomaliesOfKind('operator-new-to-room', facts).map(({ actor }) => `${actor.kind} ${actor.id}`)
         expect(reportedActors.toSorted()).toEqual([...new Set(actors)].slice(1).toSorted())
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -84,7 +84,7 @@ describe('anomaly detection on randomly generated rooms', () => {
           new Set(lateCallbacks.map(({ id }) => id)),
         )
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -106,7 +106,7 @@ describe('anomaly detection on randomly generated rooms', () => {
           expect(occurredAt >= destroyedAt.slice(0, 19)).toBe(true)
         }
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 })

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { findNewAnomalies, findRoomAnomalies, evolveRoom, initialRoomState } from '../../src/index.js'
-import { recordedRooms } from '../recorded-rooms.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { arbitraryRecordedRooms } from '../recorded-rooms.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
 describe('findNewAnomalies', () => {
   it("returns the same anomalies as a search of the room's full history", () => {
     let incrementalSearches = 0
     fc.assert(
-      fc.property(recordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {
+      fc.property(arbitraryRecordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {
         let room = initialRoomState
         for (let from = 0; from < events.length; from += batchSize) {
           const next = evolveRoom(room, events.slice(from, from + batchSize))
@@ -23,9 +23,9 @@ describe('findNewAnomalies', () => {
           room = next
         }
       }),
-      { numRuns: casesOf(2000) },
+      { numRuns: scaleCaseCount(2000) },
     )
-    expect(incrementalSearches).toBeGreaterThan(casesOf(2000))
+    expect(incrementalSearches).toBeGreaterThan(scaleCaseCount(2000))
   })
 })
 

@@ -27,11 +27,11 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
   const lives = [...new Set(steps.map(({ life }) => life))].filter((life) => life > 0)
   return lives.map((life): ReferenceBroadcast => {
     const lifeSteps = steps.filter(
-      (step) => step.life === life && !step.after && !(step.fact.type === 'RoomObserved' && !step.fact.data.exists),
+      (step) => step.life === life && !step.isAfterDestroy && !(step.fact.type === 'RoomObserved' && !step.fact.data.exists),
     )
     const first = lifeSteps[0]!
     const destroy = lifeSteps.find(({ fact }) => fact.type === 'RoomDestroyed')
-    const next = steps.find((step) => step.begins && step.life === life + 1)
+    const next = steps.find((step) => step.beginsLife && step.life === life + 1)
     const hasCreateEvent = first.fact.type === 'RoomCreated'
     const lastAbsence = steps
       .slice(0, steps.indexOf(first))

@@ -29,12 +29,12 @@ export const referenceHistory = (facts: readonly RecordedFact[], at?: string) =>
       const wasRecordedBefore = (other: ReferenceStep): boolean => other.fact.revision < step.fact.revision
       const reportedValues = getReportedValues(step.fact)
       const newerFields = laterSteps
-        .filter((other) => wasRecordedBefore(other) && !other.after)
+        .filter((other) => wasRecordedBefore(other) && !other.isAfterDestroy)
         .flatMap(({ fact }) => getReportedValues(fact).map(([field]) => field))
-      const isApplied = (field: string): boolean => !step.after && !newerFields.includes(field)
+      const isApplied = (field: string): boolean => !step.isAfterDestroy && !newerFields.includes(field)
       const earlierValues = steps
         .slice(0, position)
-        .filter((other) => isSameLife(other) && !other.after)
+        .filter((other) => isSameLife(other) && !other.isAfterDestroy)
         .flatMap(({ fact }) => getReportedValues(fact))
       const getPreviousValue = (field: string): unknown => earlierValues.findLast(([name]) => name === field)?.[1] ?? null
       const changes: object[] = []
@@ -67,7 +67,7 @@ export const referenceHistory = (facts: readonly RecordedFact[], at?: string) =>
         life: step.life,
         occurredAt: step.time,
         late: laterSteps.some(wasRecordedBefore),
-        afterDestroy: step.after,
+        afterDestroy: step.isAfterDestroy,
         changes,
       }
     })

@@ -10,8 +10,8 @@ export interface ReferenceStep {
   readonly time: string
   readonly life: number
   /** Whether the room had already been destroyed, so that the event has no effect. */
-  readonly after: boolean
-  readonly begins: boolean
+  readonly isAfterDestroy: boolean
+  readonly beginsLife: boolean
 }
 
 const minute = 60_000
@@ -140,13 +140,13 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
   const addStep = (fact: RecordedFact, time: string, following: readonly RecordedFact[] = []): void => {
     const { type } = fact
     const foundNoRoom = type === 'RoomObserved' && !fact.data.exists
-    const begins =
+    const beginsLife =
       type === 'RoomCreated' ||
       (!foundNoRoom && (life === 0 || (!isOpen && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
-    if (begins) {
+    if (beginsLife) {
       ;[life, isOpen, owner] = [life + 1, true, undefined]
     }
-    steps.push({ fact, time, life, begins, after: life > 0 && !isOpen && !foundNoRoom })
+    steps.push({ fact, time, life, beginsLife, isAfterDestroy: life > 0 && !isOpen && !foundNoRoom })
     if (isOpen) {
       owner = getReportedOwner(fact) ?? owner
     }

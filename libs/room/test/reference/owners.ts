@@ -33,7 +33,7 @@ export const buildTrailItems = (steps: readonly ReferenceStep[], at?: string): R
 }
 
 const buildLifeItems = (steps: readonly ReferenceStep[], life: number, at: string | undefined): ReferenceTrailItem[] => {
-  const lifeSteps = steps.filter((step) => step.life === life && !step.after && !foundNoRoom(step.fact))
+  const lifeSteps = steps.filter((step) => step.life === life && !step.isAfterDestroy && !foundNoRoom(step.fact))
   const firstStep = lifeSteps[0]!
   const lastAbsence = steps.slice(0, steps.indexOf(firstStep)).findLast(({ fact }) => fact.type === 'RoomDestroyed' || foundNoRoom(fact))
   const earliestStart = firstStep.fact.type === 'RoomCreated' ? firstStep.time : life > 1 ? (lastAbsence?.time ?? null) : null
@@ -131,7 +131,7 @@ const closeLastItem = (
   life: number,
 ): void => {
   const destroy = lifeSteps.find(({ fact }) => fact.type === 'RoomDestroyed')
-  const next = steps.find((step) => step.begins && step.life === life + 1)
+  const next = steps.find((step) => step.beginsLife && step.life === life + 1)
   if (!last) {
     return
   }
@@ -172,7 +172,7 @@ export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { i
 }
 
 /** Returns the periods in which an account certainly or possibly owned the room at `at`. */
-export const referenceOwned = (
+export const referenceOwnerships = (
   facts: readonly RecordedFact[],
   account: string,
   at: string,

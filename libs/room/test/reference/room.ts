@@ -33,14 +33,14 @@ export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomDestroyed' || type === 'RoomObserved' || metadata.source === 'reconciliation'
 
 const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-const isWithinBounds = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
-  (after === null || at > after) && at < by
+const isWithinBounds = (at: string, { after: isAfterDestroy, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
+  (isAfterDestroy === null || at > isAfterDestroy) && at < by
 
 /** Returns the room that results from the facts. With `at`, returns the room at that time and its uncertain fields. */
 export const referenceRoom = (
   facts: readonly RecordedFact[],
   at?: string,
-): { room: ReferenceRoom; lacks: ReferenceUncertainty[] } | undefined => {
+): { room: ReferenceRoom; uncertainties: ReferenceUncertainty[] } | undefined => {
   const steps = buildSteps(facts)
   const pastSteps = steps.filter(({ time }) => at === undefined || time <= at)
   const room = buildRoom(pastSteps)
@@ -48,16 +48,16 @@ export const referenceRoom = (
     return undefined
   }
   if (at === undefined) {
-    return { room, lacks: [] }
+    return { room, uncertainties: [] }
   }
   const items = buildTrailItems(steps)
-  const lacks = [
+  const uncertainties = [
     ...findUncertainStatus(steps),
     ...findUncertainOwner(items, steps, room),
     ...findUnnamedOwner(items, steps, room),
     ...findUncertainInfo(steps, room.life),
   ].filter((uncertainty) => isWithinBounds(at, uncertainty))
-  for (const { field } of lacks) {
+  for (const { field } of uncertainties) {
     if (field === 'status') {
       room.status = null
     } else if (field === 'owner') {
@@ -68,16 +68,16 @@ export const referenceRoom = (
   }
   // If the vendor's clock is ahead, a callback may date an owner change after the check that saw it. The callback's time wins.
   const currentItem = items.findLast(({ life, since, sinceWithin }) => life === room.life && (since ?? sinceWithin!.by) <= at)
-  if (!lacks.some(({ field }) => field === 'owner')) {
+  if (!uncertainties.some(({ field }) => field === 'owner')) {
     room.owner = currentItem?.to ?? null
   }
-  return { room, lacks }
+  return { room, uncertainties }
 }
 
 const buildRoom = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
   let room: ReferenceRoom | undefined
-  for (const { fact, time, life, begins, after } of steps) {
-    if (begins) {
+  for (const { fact, time, life, beginsLife, isAfterDestroy } of steps) {
+    if (beginsLife) {
       const createdAt = fact.type === 'RoomCreated' ? time : null
       room = {
         life,
@@ -95,7 +95,7 @@ const buildRoom = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined =
     if (!room) {
       continue
     }
-    if (after) {
+    if (isAfterDestroy) {
       if (fact.type === 'RoomDestroyed') {
         room.cause ??= fact.data.cause
       }
@@ -127,7 +127,7 @@ const buildRoom = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined =
 }
 
 const getEffectiveSteps = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
-  steps.filter(({ fact, life, after }) => life > 0 && !after && !(fact.type === 'RoomObserved' && !fact.data.exists))
+  steps.filter(({ fact, life, isAfterDestroy }) => life > 0 && !isAfterDestroy && !(fact.type === 'RoomObserved' && !fact.data.exists))
 
 /**
  * If reconciliation found the room gone, it was destroyed between its last event and that check. If the room reappeared, it was created
@@ -135,17 +135,17 @@ const getEffectiveSteps = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
  */
 const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
   getEffectiveSteps(steps).flatMap((step, index, effectiveSteps): ReferenceUncertainty[] => {
-    const { fact, time, life, begins } = step
+    const { fact, time, life, beginsLife } = step
     const last = effectiveSteps[index - 1]
     // The previous broadcast's destroy callback was lost.
-    if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
+    if (beginsLife && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
     }
     const before = steps.slice(
       0,
       steps.findIndex((step) => step.fact === fact),
     )
-    if (begins && fact.type !== 'RoomCreated' && life > 1) {
+    if (beginsLife && fact.type !== 'RoomCreated' && life > 1) {
       return [{ field: 'status', candidates: ['destroyed', 'active'], after: findLastAbsence(before), by: time }]
     }
     if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') {
@@ -178,7 +178,7 @@ const findUncertainOwner = (
     if (item.life === room.life) {
       return [{ field: 'owner', candidates: [...(before?.life === item.life ? [before.to] : []), item.to], ...item.sinceWithin }]
     }
-    const firstStep = steps.find(({ begins, life }) => begins && life === item.life)!
+    const firstStep = steps.find(({ beginsLife, life }) => beginsLife && life === item.life)!
     const hasReappeared = item.life === room.life + 1 && firstStep.fact.type !== 'RoomCreated' && before?.life !== item.life
     return hasReappeared && item.to !== room.owner
       ? [{ field: 'owner', candidates: [...(room.owner === null ? [] : [room.owner]), item.to], ...item.sinceWithin }]
@@ -191,7 +191,7 @@ const findUnnamedOwner = (
   steps: readonly ReferenceStep[],
   room: ReferenceRoom,
 ): ReferenceUncertainty[] => {
-  const firstStep = steps.find(({ begins, life }) => begins && life === room.life + 1)
+  const firstStep = steps.find(({ beginsLife, life }) => beginsLife && life === room.life + 1)
   const firstOwner = items.find(({ life }) => life === room.life + 1)
   if (!firstStep || firstStep.fact.type === 'RoomCreated' || firstOwner?.sinceWithin || room.owner === null) {
     return []
@@ -212,8 +212,8 @@ const findUncertainInfo = (steps: readonly ReferenceStep[], life: number): Refer
       if (!before || !reportsStateOnly(step.fact) || isEqual(oldValue, newValue)) {
         return []
       }
-      const after = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
-      return [{ field, candidates: [oldValue, newValue], after, by: step.time }]
+      const isAfterDestroy = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
+      return [{ field, candidates: [oldValue, newValue], after: isAfterDestroy, by: step.time }]
     })
   })
 }

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
 import { StoreUnavailableError } from '#store'
-import { makeCertificate } from '../../../../test/double/certificate.js'
+import { createCertificate } from '../../../../test/double/certificate.js'
 import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { expectWithin } from '../store-fixture.js'
 import { InvalidConnectionStringError, openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
@@ -58,10 +58,10 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
 describe('an invalid server certificate', () => {
   const expiryDate = new Date('2026-01-31T12:00:00.000Z')
   it.each([
-    ['has expired', makeCertificate(expiryDate), /certificate of localhost expired at 2026-01-31T12:00:00.000Z\. Renew it/],
+    ['has expired', createCertificate(expiryDate), /certificate of localhost expired at 2026-01-31T12:00:00.000Z\. Renew it/],
     [
       'belongs to another host',
-      makeCertificate(undefined, 'node7'),
+      createCertificate(undefined, 'node7'),
       /certificate of localhost does not match that host name \(valid names: DNS:node7, IP/,
     ],
   ])('is reported with a specific error message if the certificate %s', async (_, pendingCertificate, message) => {

@@ -24,13 +24,13 @@ describe('a client that is connected to a follower node', () => {
     await store.close()
     await cluster.close()
   })
-  const countOpenAppends = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
+  const countOpenAppends = (index: number): number => cluster.members[index]!.calls.countInFlight('batchAppend')
 
   it('reconnects to the leader to append, and fails over when that leader dies', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     expect(countOpenAppends(0)).toBe(1)
     await cluster.stop(0)
-    cluster.lead(2)
+    cluster.setLeader(2)
     await appendOk(store, 'room-1', [numberedEvent(1)], 0)
     expect(countOpenAppends(2)).toBe(1)
     expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
@@ -39,7 +39,7 @@ describe('a client that is connected to a follower node', () => {
   it('fails over when the leader is partitioned from the cluster', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     cluster.isolate(0)
-    cluster.lead(1)
+    cluster.setLeader(1)
     await expectWithin('the append', appendOk(store, 'room-1', [numberedEvent(1)], 0))
     expect(countOpenAppends(1)).toBe(1)
   })
@@ -52,7 +52,7 @@ describe('a client that is connected to a follower node', () => {
   it('sends projection requests to the next leader when the first one dies', async () => {
     await projections.start()
     await cluster.stop(0)
-    cluster.lead(1)
+    cluster.setLeader(1)
     expect(await expectWithin('the status', projections.status())).toMatchObject([{ status: 'Running' }])
     await expectWithin('the end', projections.enable(definition.name))
   })

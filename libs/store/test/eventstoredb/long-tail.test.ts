@@ -37,18 +37,18 @@ describe('the store, when the log ends with many events that are unrelated to ro
   })
 
   it('finds the newest room event without scanning the unrelated events after it', async () => {
-    const before = double.looked
+    const before = double.scannedRecordCount
     expect(await database.store.last([`${counter.tag}-`])).toMatchObject({ stream: `${counter.tag}-a`, revision: 2 })
     expect(await database.store.last(['nothing-'])).toBeUndefined()
-    expect(double.looked - before).toBeLessThan(tailLength / 10)
+    expect(double.scannedRecordCount - before).toBeLessThan(tailLength / 10)
   })
 
   it('rebuilds a projection and reports its status without scanning the unrelated events', async () => {
     const projections = database.projections([counter.definition], { check: checkDefinition })
     await projections.start()
-    const before = double.looked
+    const before = double.scannedRecordCount
     await projections.rebuild(counter.definition.name)
     expect(await projections.status()).toMatchObject([{ caughtUp: true, position: 2n, head: 2n }])
-    expect(double.looked - before).toBeLessThan(tailLength / 2)
+    expect(double.scannedRecordCount - before).toBeLessThan(tailLength / 2)
   })
 })

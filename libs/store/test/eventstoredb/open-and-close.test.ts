@@ -3,7 +3,7 @@ import { StoreUnavailableError } from '#store'
 import { numberedEvent } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 
 describe('waiting for the server at startup', () => {
   it('reports once that it is waiting, and opens the store when the server comes up', async () => {

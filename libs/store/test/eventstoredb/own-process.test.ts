@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { store: openStore } = useEsdbDoubles()
+const { openStore } = useEsdbDoubles()
 const resolveTestPath = (path: string) => fileURLToPath(new URL(`../../../../test/${path}`, import.meta.url))
 
 it('runs the fake EventStoreDB server in its own process, serves two stores, and exits on SIGTERM', async () => {

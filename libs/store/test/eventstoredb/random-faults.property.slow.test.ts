@@ -3,11 +3,11 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision, RecordedEvent } from '#store'
 import type { Double, Fault } from '../../../../test/double/index.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, store } = useEsdbDoubles()
+const { start, openStore: store } = useEsdbDoubles()
 /** The retry budget is not under test here, so it is large enough that a busy machine cannot exhaust it. */
 const openStore = (double: Double) => store(double, { retryForMs: 120_000 })
 
@@ -118,9 +118,9 @@ describe('the store, on a server with random faults', () => {
         })
         double.faults.clear()
       }),
-      { numRuns: casesOf(60), endOnFailure: true },
+      { numRuns: scaleCaseCount(60), endOnFailure: true },
     )
-    expect(double.faults.met.length).toBeGreaterThan(50)
+    expect(double.faults.injected.length).toBeGreaterThan(50)
   })
 
   it('does not lose or duplicate events across 500 appends with 50 injected faults', async () => {
@@ -133,6 +133,6 @@ describe('the store, on a server with random faults', () => {
         await perform(double, action)
       }
     })
-    expect(double.faults.met).toHaveLength(50)
+    expect(double.faults.injected).toHaveLength(50)
   })
 })

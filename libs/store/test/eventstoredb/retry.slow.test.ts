@@ -6,7 +6,7 @@ import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, expe
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 
 const lastEventId = '7d3c3f60-0000-4000-8000-000000000003'
 
@@ -26,7 +26,7 @@ describe('an append that fails', () => {
     const storedEvents = await collect(store.readStream('room-1'))
     expect(getEventNumbers(storedEvents)).toEqual([0, 1])
     expect(result).toMatchObject({ revision: 1, position: storedEvents[1]!.position })
-    expect(double.faults.met).toHaveLength(
+    expect(double.faults.injected).toHaveLength(
       kind === 'late' || kind === 'late-answer' ? 1 : expected === 'any' && faultsAfterCommit.includes(kind) ? 1 : 2,
     )
   })
@@ -72,7 +72,7 @@ describe('an append that fails', () => {
     const store = await openStore(double)
     double.faults.always({ on: 'append', kind })
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(/access denied/)
-    expect(double.faults.met).toHaveLength(1)
+    expect(double.faults.injected).toHaveLength(1)
   })
 
   it('succeeds on retry but returns no position if the event has been truncated in the meantime', async () => {
@@ -182,7 +182,7 @@ describe('a log subscription while the server is unavailable', () => {
     const store = await openStore(double, { retryForMs: 50 })
     const controller = new AbortController()
     const following = collect(flattenBatches(store.follow({ signal: controller.signal })))
-    await expect.poll(() => double.calls.open('read')).toBeGreaterThan(0)
+    await expect.poll(() => double.calls.countInFlight('read')).toBeGreaterThan(0)
     await double.stop()
     await delay(300)
     controller.abort()
@@ -201,7 +201,7 @@ describe('a store on an EventStoreDB cluster', () => {
     }
     const writing = Promise.all(['room-1', 'room-2', 'room-3'].map(write))
     await expect.poll(() => cluster.members[0]!.log.stream('room-1').length).toBeGreaterThan(3)
-    cluster.lead(1)
+    cluster.setLeader(1)
     await cluster.stop(0)
     await writing
     for (const stream of ['room-1', 'room-2', 'room-3']) {
@@ -217,7 +217,7 @@ describe('a store on an EventStoreDB cluster', () => {
     await Promise.all([cluster.stop(0), cluster.stop(1)])
     await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailableError)
     await cluster.start(1)
-    cluster.lead(1)
+    cluster.setLeader(1)
     await appendOk(store, 'room-1', [numberedEvent(1)])
     expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([1])
     await store.close()

@@ -31,7 +31,7 @@ describe('rewriting events on EventStoreDB', () => {
   const doubles = useEsdbDoubles()
   const start = async () => {
     const server = await doubles.start()
-    const [store, other] = [await doubles.store(server), await doubles.store(server)]
+    const [store, other] = [await doubles.openStore(server), await doubles.openStore(server)]
     await appendOk(store, 'room-ann', numberedEvents(4))
     await appendOk(store, 'room-shared', numberedEvents(2))
     return { server, store, other }
@@ -44,7 +44,7 @@ describe('rewriting events on EventStoreDB', () => {
     const expected = before.map((event) => rewrittenEvents.find(({ position }) => position === event.position) ?? event)
 
     expect(await other.syncRewrites!()).toBe(await store.syncRewrites!())
-    for (const reader of [store, other, await doubles.store(server)]) {
+    for (const reader of [store, other, await doubles.openStore(server)]) {
       expect(await collect(reader.readAll())).toEqual(expected)
       expect(await collect(reader.readAll({ prefixes: ['room-n'], limit: 3 }))).toEqual(rewrittenEvents.slice(0, 3))
       expect(await collect(reader.readStream('room-nobody'))).toEqual(rewrittenEvents)

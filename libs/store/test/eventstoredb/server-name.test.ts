@@ -3,12 +3,12 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
-import { makeCertificate } from '../../../../test/double/certificate.js'
+import { createCertificate } from '../../../../test/double/certificate.js'
 import { startDouble } from '../../../../test/double/index.js'
 
 describe('a TLS connection to an IP address', () => {
   it('sends no server name, because Node 26 rejects an IP address as a server name', async () => {
-    const certificate = await makeCertificate()
+    const certificate = await createCertificate()
     const serverNames: unknown[] = []
     const server = createServer({ cert: certificate.cert, key: certificate.key, ALPNProtocols: ['h2'] }, (socket) => {
       serverNames.push(socket.servername)
@@ -28,7 +28,7 @@ describe('a TLS connection to an IP address', () => {
   })
 
   it('rejects a trusted certificate that does not cover the IP address', async () => {
-    const certificate = await makeCertificate(undefined, 'localhost', '127.0.0.9')
+    const certificate = await createCertificate(undefined, 'localhost', '127.0.0.9')
     const double = await startDouble({ tls: true, certificate })
     onTestFinished(async () => {
       await double.close()

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { appendOk, collect, numberedEvent, isCaughtUp, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 
 /** Starts a TCP proxy that can silently discard all traffic on its open connections, as a lost route or a broken proxy does. */
 const startProxyTo = async (port: number) => {
@@ -28,7 +28,7 @@ const startProxyTo = async (port: number) => {
   })
   return {
     port: (relay.address() as AddressInfo).port,
-    fallSilent: () => {
+    dropAllTraffic: () => {
       for (const pair of pairs) {
         for (const socket of pair) {
           socket.unpipe().resume()
@@ -54,9 +54,9 @@ it('reconnects writers and subscribers without losing or duplicating events when
     }
   })()
   await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
-  proxy.fallSilent()
+  proxy.dropAllTraffic()
   await expectWithin('an append over a new connection', appendOk(store, 'room-1', [numberedEvent(1)], 0))
-  proxy.fallSilent()
+  proxy.dropAllTraffic()
   await expectWithin('an append over a new connection', appendOk(store, 'room-1', [numberedEvent(2)], 'any'))
   await expectWithin('all events at the follower', following)
   expect(receivedNumbers).toEqual([0, 1, 2])

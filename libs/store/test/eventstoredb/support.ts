@@ -17,7 +17,7 @@ export const useEsdbDoubles = () => {
       resources.push(double)
       return double
     },
-    async store(double: { readonly url: string }, options: Partial<EsdbEventStoreOptions> = {}): Promise<EventStore> {
+    async openStore(double: { readonly url: string }, options: Partial<EsdbEventStoreOptions> = {}): Promise<EventStore> {
       const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, ...options })
       resources.push(store)
       return store

@@ -8,7 +8,7 @@ import { useEsdbDoubles } from './support.js'
 /** A hard delete leaves a tombstone in the log. The store hides it, but the server counts it against a read's limit. */
 describe.each(esdbTestServers)('reading a log with permanently deleted streams on $name', (engine) => {
   const server = engine.use()
-  const { store: openStore } = useEsdbDoubles()
+  const { openStore } = useEsdbDoubles()
 
   /** Writes one event, followed by `count` tombstones. */
   const writeTombstones = async (count: number) => {

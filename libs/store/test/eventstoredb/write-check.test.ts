@@ -3,7 +3,7 @@ import { StoreUnavailableError } from '#store'
 import { appendOk, numberedEvent } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 
 describe('assertWritable on EventStoreDB', () => {
   it.each(['denied', 'unavailable'] as const)(

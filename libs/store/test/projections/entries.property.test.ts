@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
 import { getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
-import { historyFact, metadataSet } from '../../../room/test/fixtures.js'
+import { toHistoryEntry, metadataSet } from '../../../room/test/fixtures.js'
 import { arbitraryLedgers } from '../../../room/test/ledgers.js'
 import { createHistoryFact } from './history.js'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
-import { casesOf } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 
 const toStoredEvent = ({ id, type, data, metadata }: RecordedFact): ProjectionInputEvent => ({
   id,
@@ -16,7 +16,7 @@ const toStoredEvent = ({ id, type, data, metadata }: RecordedFact): ProjectionIn
 const getProjectionSource = (name: string): string => projectionDefinitions.find((definition) => definition.name === name)!.source
 
 describe.each([
-  ['room-history', 'roomHistory', 'RoomHistoryEntry', historyFact],
+  ['room-history', 'roomHistory', 'RoomHistoryEntry', toHistoryEntry],
   ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
 ] as const)('the %s projection', (name, category, type, toEntry) => {
   it("emits one entry per room event, in order, to the room's output stream", () => {
@@ -27,7 +27,7 @@ describe.each([
         const expected = facts.map((fact) => JSON.parse(JSON.stringify({ stream: `${category}-1`, type, data: toEntry(fact) })) as object)
         expect(runner.emitted).toEqual(expected)
       }),
-      { numRuns: casesOf(300) },
+      { numRuns: scaleCaseCount(300) },
     )
   })
 
@@ -60,6 +60,6 @@ it('emits room history entries whose values match getReportedValues for each fac
       runner.feed(...facts.map(toStoredEvent))
       expect(runner.emitted.map(({ data }) => (data as { values: unknown }).values)).toEqual(facts.map(getReportedValues))
     }),
-    { numRuns: casesOf(100) },
+    { numRuns: scaleCaseCount(100) },
   )
 })

@@ -1,4 +1,4 @@
-import { messageOf, ProjectionFault } from './fault.js'
+import { getErrorMessage, ProjectionFault } from './fault.js'
 import { createInterpreter } from './interpreter.js'
 import type { Query } from './query.js'
 import type { ProjectionDefinition } from '#store/projections'
@@ -31,6 +31,6 @@ const compileQuery = (definition: ProjectionDefinition): Query => {
   try {
     return createInterpreter({ definition, load: () => undefined, log: () => undefined }).query
   } catch (error) {
-    throw new ProjectionFault(`projection ${definition.name}: ${error instanceof ProjectionFault ? error.message : messageOf(error)}`)
+    throw new ProjectionFault(`projection ${definition.name}: ${error instanceof ProjectionFault ? error.message : getErrorMessage(error)}`)
   }
 }

@@ -1,5 +1,5 @@
 import type { Json } from '#store'
-import { messageOf, ProjectionFault } from './fault.js'
+import { getErrorMessage, ProjectionFault } from './fault.js'
 import { toJson } from './state-json.js'
 
 /** An event that a handler emitted, before it is assigned an ID and a revision. */
@@ -86,6 +86,6 @@ const stringifyForLog = (value: object): string => {
   try {
     return JSON.stringify(value)
   } catch (error) {
-    return messageOf(error)
+    return getErrorMessage(error)
   }
 }

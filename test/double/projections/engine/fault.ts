@@ -4,7 +4,7 @@ export class ProjectionFault extends Error {
 }
 
 /** Returns the message of a value that a projection threw. `instanceof Error` does not work on errors from another realm. */
-export const messageOf = (thrown: unknown): string => {
+export const getErrorMessage = (thrown: unknown): string => {
   if (typeof thrown !== 'object' || thrown === null) {
     return String(thrown)
   }

@@ -42,7 +42,7 @@ export const createHandlerTable = () => {
     }
     // Depending on the order of the handlers, EventStoreDB either silently drops $any or refuses to start.
     if (any && handlers.size > 0) {
-      throw new ProjectionFault('$any cannot stand beside named handlers')
+      throw new ProjectionFault('$any cannot be combined with named handlers')
     }
     // Stream deletions never reach this engine, so a valid $deleted handler is accepted but never called.
     if (hasDeletedHandler && !foreachStream) {

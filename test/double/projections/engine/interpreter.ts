@@ -4,11 +4,11 @@ import type { ProjectionDefinition } from '#store/projections'
 import { createDefinitionPhase } from './definition-phase.js'
 import { createEmitter } from './emitter.js'
 import { createEventObject } from './event-object.js'
-import { messageOf, ProjectionFault } from './fault.js'
-import { partitionName } from './partition-name.js'
+import { getErrorMessage, ProjectionFault } from './fault.js'
+import { toPartitionName } from './partition-name.js'
 import { handlesEvent, type Query } from './query.js'
 import { createRealm, retryWhileStalled, RealmTimeout, type ExecutionLimit, type Realm } from './realm.js'
-import { partitionEmission, resultEmissions, resultOf, type ResultEmission } from './results.js'
+import { createPartitionEmission, createResultEmissions, computeResult, type ResultEmission } from './results.js'
 import { stateToJson } from './state-json.js'
 
 /** EventStoreDB's time limits. Here they apply to the thread's CPU time, so that a busy machine does not cause faults. */
@@ -68,7 +68,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
     if (partitioning.kind === 'stream') {
       return event.stream.startsWith('$$') ? event.stream.slice(2) : event.stream
     }
-    return partitionName(partitioning.call(createEventObject(event, category, '', realm.parse)))
+    return toPartitionName(partitioning.call(createEventObject(event, category, '', realm.parse)))
   }
 
   const getStoredState = (partition: string): PartitionState | undefined =>
@@ -93,7 +93,8 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
     for (const createdHandler of query.created) {
       createdHandler(state, createEventObject(event, '', partition, realm.parse))
     }
-    const partitionEmissions = !storedState && partition !== '' && query.outputState ? [partitionEmission(definition.name, partition)] : []
+    const partitionEmissions =
+      !storedState && partition !== '' && query.outputState ? [createPartitionEmission(definition.name, partition)] : []
     return [...partitionEmissions, ...emitter.take()]
   }
 
@@ -113,9 +114,9 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
 
     const before = getStoredState(partition)
     const state = stateToJson(current!.state)
-    const result = query.outputState ? resultOf(query, current!.state) : null
+    const result = query.outputState ? computeResult(query, current!.state) : null
     if (result !== (before?.result ?? null)) {
-      emissions.push(...resultEmissions(definition.name, partition, result))
+      emissions.push(...createResultEmissions(definition.name, partition, result))
     }
     if (!before || before.state !== state || before.result !== result) {
       dirtyPartitions.set(partition, { state, result })
@@ -144,7 +145,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
       if (error instanceof RealmTimeout && (error.stalled || matchingEvents.length > 1)) {
         throw error
       }
-      throw new ProjectionFault(`${messageOf(error)} (event ${cause?.revision}@${cause?.stream}, ${cause?.type})`)
+      throw new ProjectionFault(`${getErrorMessage(error)} (event ${cause?.revision}@${cause?.stream}, ${cause?.type})`)
     }
     const partitions = dirtyPartitions
     dirtyPartitions = new Map()

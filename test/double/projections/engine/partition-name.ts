@@ -4,7 +4,7 @@ import { ProjectionFault } from './fault.js'
  * Converts the result of `partitionBy` to a partition name. Anything but a string or number returns `null`, which skips the event.
  * @throws ProjectionFault for an empty string, as EventStoreDB does
  */
-export const partitionName = (value: unknown): string | null => {
+export const toPartitionName = (value: unknown): string | null => {
   if (typeof value === 'number') {
     return formatNumber(value)
   }

@@ -25,7 +25,7 @@ export interface Query {
 }
 
 /** Returns the part of a stream name before the first `-`, or `null` if there is no dash. */
-export const categoryOf = (stream: string): string | null => {
+export const getCategory = (stream: string): string | null => {
   const dash = stream.indexOf('-')
   return dash < 0 ? null : stream.slice(0, dash)
 }
@@ -38,7 +38,7 @@ export const handlesEvent = (query: Query, stream: string, type: string): boolea
   if (query.source.kind === 'streams' && !query.source.names.includes(stream)) {
     return false
   }
-  if (query.source.kind === 'categories' && !query.source.names.includes(categoryOf(stream) ?? '')) {
+  if (query.source.kind === 'categories' && !query.source.names.includes(getCategory(stream) ?? '')) {
     return false
   }
   return query.any !== undefined || query.handlers.has(type)

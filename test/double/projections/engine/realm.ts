@@ -1,5 +1,5 @@
 import vm from 'node:vm'
-import { messageOf, ProjectionFault } from './fault.js'
+import { getErrorMessage, ProjectionFault } from './fault.js'
 
 /** A separate JavaScript realm for one projection: plain ECMAScript without modules, timers, or eval. */
 export interface Realm {
@@ -71,7 +71,7 @@ export const createRealm = (): Realm => {
         const script = new vm.Script(source, { filename })
         runWithinLimit(limit, () => script.runInContext(context, { timeout: limit.wallMs }))
       } catch (error) {
-        throw error instanceof RealmTimeout ? error : new ProjectionFault(messageOf(error))
+        throw error instanceof RealmTimeout ? error : new ProjectionFault(getErrorMessage(error))
       }
     },
     run: (step, limit) => {

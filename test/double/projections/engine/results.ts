@@ -10,7 +10,7 @@ export interface ResultEmission extends Emission {
 }
 
 /** Applies the transforms to a state in order. Only `true` passes a filter. Returns `null` if there is no result. */
-export const resultOf = (query: Query, state: unknown): string | null => {
+export const computeResult = (query: Query, state: unknown): string | null => {
   let result = state
   for (const { kind, call } of query.transforms) {
     if (result === null || result === undefined) {
@@ -26,7 +26,7 @@ export const resultOf = (query: Query, state: unknown): string | null => {
 }
 
 /** Returns the events to emit when a result changes, using EventStoreDB's stream names and event types. */
-export const resultEmissions = (name: string, partition: string, result: string | null): ResultEmission[] => {
+export const createResultEmissions = (name: string, partition: string, result: string | null): ResultEmission[] => {
   const sharedResultStream = `$projections-${name}-result`
   const stream = partition === '' ? sharedResultStream : `$projections-${name}-${partition}-result`
   const resultEmission: ResultEmission = { stream, type: result === null ? 'ResultRemoved' : 'Result', data: result ?? '""', metadata: {} }
@@ -36,7 +36,7 @@ export const resultEmissions = (name: string, partition: string, result: string 
 }
 
 /** Returns the event that is emitted once, when a partition is first seen. */
-export const partitionEmission = (name: string, partition: string): ResultEmission => ({
+export const createPartitionEmission = (name: string, partition: string): ResultEmission => ({
   stream: `$projections-${name}-partitions`,
   type: '$partition',
   data: JSON.stringify(partition),

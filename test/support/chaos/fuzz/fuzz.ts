@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { join } from 'node:path'
 import { createSeededRandom } from '../../../double/seeded-random.js'
-import { readLogOf } from '../../test-store.js'
+import { readStoreEvents } from '../../test-store.js'
 import { findLoggedErrors } from '../logged-errors.js'
 import { createChaosEnvironment } from '../environment.js'
 import { spawnInstance } from '../service-instance.js'
@@ -94,7 +94,7 @@ export const runFuzzScenario = async ({ seed, requests, warmUp, idleMs }: FuzzOp
     clients.forEach((client) => client.close())
     instance.program.kill('SIGTERM')
     const { code, signal } = await instance.program.ended
-    const log = await readLogOf(eventStoreUrl, '')
+    const log = await readStoreEvents(eventStoreUrl, '')
     return {
       violations: [
         ...(exitedEarly ? ['the service exited unexpectedly'] : []),

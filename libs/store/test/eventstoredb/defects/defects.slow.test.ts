@@ -20,7 +20,7 @@ import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index
 import { useEsdbDoubles } from '../support.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
-const { start, store: openStore } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
 const spawnNode = (...args: string[]) => {
@@ -31,10 +31,10 @@ const spawnNode = (...args: string[]) => {
     stream.setEncoding('utf8').on('data', (text: string) => (output += text))
   }
   const ended = once(child, 'close').then(([code]) => ({ code: code as number | null, output }))
-  const shown = async (text: string): Promise<void> => {
+  const waitForOutput = async (text: string): Promise<void> => {
     await expect.poll(() => output).toContain(text)
   }
-  return { shown, ended }
+  return { waitForOutput, ended }
 }
 
 const openRawClient = (url: string) => {
@@ -52,7 +52,7 @@ describe('client defect: all clients in a process share one map of pending batch
     healthy.faults.next({ on: 'append', kind: 'late-answer', ms: 1_000 })
     dying.faults.next({ on: 'append', kind: 'late', ms: 10_000 })
     const child = spawnNode(resolvePath('two-bare-clients.mjs'), healthy.url, dying.url)
-    await expect.poll(() => [healthy.faults.met.length, dying.faults.met.length]).toEqual([2, 2])
+    await expect.poll(() => [healthy.faults.injected.length, dying.faults.injected.length]).toEqual([2, 2])
     await dying.stop()
     expect(await child.ended).toMatchObject({ code: 1, output: expect.stringContaining('undefined is not iterable') as string })
   })
@@ -72,12 +72,12 @@ describe('client defect: all clients in a process share one map of pending batch
     dying.faults.always({ on: 'append', kind: 'late', ms: 5_000 })
     const healthyAppends = Promise.all(numberedEvents(20).map((event) => appendOk(healthyStore, 'room-1', [event])))
     const failingAppends = Promise.allSettled(numberedEvents(20).map((event) => appendOk(dyingStore, 'room-1', [event])))
-    await expect.poll(() => dying.faults.met.length).toBe(20)
+    await expect.poll(() => dying.faults.injected.length).toBe(20)
     await dying.stop()
     expect((await healthyAppends).map(({ ok }) => ok)).toEqual(Array.from({ length: 20 }, () => true))
     expect((await failingAppends).every(({ status }) => status === 'rejected')).toBe(true)
     expect(await collect(healthyStore.readStream('room-1'))).toHaveLength(20)
-    expect([healthy.calls.made('batchAppend'), healthy.calls.made('append')]).toEqual([1, 0])
+    expect([healthy.calls.countTotal('batchAppend'), healthy.calls.countTotal('append')]).toEqual([1, 0])
   })
 })
 
@@ -135,7 +135,7 @@ describe('client defect: an open client keeps the process alive', () => {
       resolvePath('open-and-close.ts'),
       double.url,
     )
-    await child.shown('closed')
+    await child.waitForOutput('closed')
     expect(await expectWithin('the end of the process', child.ended)).toMatchObject({ code: 0 })
   })
 })
@@ -156,9 +156,9 @@ describe('the store, in scenarios that caused leaks or errors in older client ve
         break
       }
     }
-    expect(double.calls.made('read')).toBeGreaterThan(150)
+    expect(double.calls.countTotal('read')).toBeGreaterThan(150)
     // The remaining call is the store's own subscription to log growth.
-    await expect.poll(() => double.calls.open('read')).toBeLessThanOrEqual(1)
+    await expect.poll(() => double.calls.countInFlight('read')).toBeLessThanOrEqual(1)
   })
 
   it('stores 1,000 concurrent appends on a new connection without duplicates', async () => {
@@ -256,11 +256,11 @@ describe('the official EventStoreDB client when the server is unavailable', () =
     const subscription = openRawClient(double.url).subscribeToAll()
     const errorReceived = new Promise((resolve) => subscription.on('error', (error) => resolve(errors.push(error))))
     await new Promise((resolve) => subscription.once('confirmation', resolve))
-    await double.stop({ graceful: true, heard: errorReceived })
+    await double.stop({ graceful: true, subscribersNotified: errorReceived })
     await double.start()
     await delay(100)
     expect(errors).toMatchObject([{ type: 'unknown', code: 13 }])
-    expect(double.calls.open('read')).toBe(0)
+    expect(double.calls.countInFlight('read')).toBe(0)
   })
 
   it('reports a timeout when the server drops a slow live subscriber', async () => {

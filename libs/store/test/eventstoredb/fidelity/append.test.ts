@@ -15,7 +15,7 @@ const conflict = (streamName: string, expectedVersion: AppendExpectedRevision, a
 })
 
 describe.each(esdbTestServers)('appending on $name', (engine) => {
-  const { append, numbers: readNumbers, client } = ((rawClient) => ({ ...rawClient, client: () => rawClient.client }))(useRawClient(engine))
+  const { append, readNumbers, client } = ((rawClient) => ({ ...rawClient, client: () => rawClient.client }))(useRawClient(engine))
 
   describe.each(['batch', 'classic'] as const)('with the %s protocol', (protocol) => {
     it('enforces each kind of expected revision, and reports the actual revision on a conflict', async () => {

@@ -26,11 +26,11 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     it('hides the stream from readers, but lets the next append continue from the last revision', async () => {
       const stream = await createStream(3)
       expect(await captureOutcome(raw.client.deleteStream(stream))).toMatchObject({ position: { commit: expect.any(BigInt) } })
-      expect(await raw.numbers(stream)).toEqual(notFoundError(stream))
+      expect(await raw.readNumbers(stream)).toEqual(notFoundError(stream))
       expect(await raw.append(stream, [createClientEvent(3)], STREAM_EXISTS)).toEqual(deletedError(stream))
       expect(await raw.append(stream, [createClientEvent(3)], 1n)).toEqual(conflict(stream, 1n, 2n))
       expect(await raw.append(stream, [createClientEvent(3)], NO_STREAM)).toEqual(ok(3n))
-      expect(await raw.numbers(stream)).toEqual([3])
+      expect(await raw.readNumbers(stream)).toEqual([3])
       expect(await raw.append(stream, [createClientEvent(4)], 3n)).toEqual(ok(4n))
     })
 
@@ -40,7 +40,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
         const stream = await createStream(3)
         await raw.client.deleteStream(stream)
         expect(await raw.append(stream, [createClientEvent(3)], expected)).toEqual(ok(3n))
-        expect(await raw.numbers(stream)).toEqual([3])
+        expect(await raw.readNumbers(stream)).toEqual([3])
         expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { truncateBefore: 3 } })
       },
     )
@@ -49,7 +49,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       const stream = await createStream(2)
       await raw.client.deleteStream(stream)
       await raw.client.setStreamMetadata(stream, { mine: 'yes' })
-      expect(await raw.numbers(stream)).toEqual([])
+      expect(await raw.readNumbers(stream)).toEqual([])
       expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { mine: 'yes', truncateBefore: 2 } })
     })
 
@@ -72,7 +72,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     it('blocks all reads, appends, deletes, and metadata access', async () => {
       const stream = await createStream(2)
       expect(await captureOutcome(raw.client.tombstoneStream(stream))).toHaveProperty('position')
-      expect(await raw.numbers(stream)).toEqual(deletedError(stream))
+      expect(await raw.readNumbers(stream)).toEqual(deletedError(stream))
       for (const protocol of ['batch', 'classic'] as const) {
         expect(await raw.append(stream, [createClientEvent()], ANY, protocol)).toEqual(deletedError(stream))
       }
@@ -109,29 +109,29 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
     it('makes an empty stream satisfy the expected revision STREAM_EXISTS, although reads report the stream as missing', async () => {
       const stream = createUniqueStreamName()
       await raw.client.setStreamMetadata(stream, { maxCount: 3 })
-      expect(await raw.numbers(stream)).toEqual(notFoundError(stream))
+      expect(await raw.readNumbers(stream)).toEqual(notFoundError(stream))
       expect(await raw.append(stream, [createClientEvent()], STREAM_EXISTS)).toEqual(ok(0n))
     })
 
     it('limits reads in both directions to the last $maxCount events', async () => {
       const stream = await createStream(5)
       await raw.client.setStreamMetadata(stream, { maxCount: 2 })
-      expect(await raw.numbers(stream)).toEqual([3, 4])
-      expect(await raw.numbers(stream, { maxCount: 1 })).toEqual([3])
-      expect(await raw.numbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual([4, 3])
-      expect(await raw.numbers(stream, { direction: BACKWARDS, fromRevision: 1n })).toEqual([])
+      expect(await raw.readNumbers(stream)).toEqual([3, 4])
+      expect(await raw.readNumbers(stream, { maxCount: 1 })).toEqual([3])
+      expect(await raw.readNumbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual([4, 3])
+      expect(await raw.readNumbers(stream, { direction: BACKWARDS, fromRevision: 1n })).toEqual([])
       await raw.append(stream, [createClientEvent(5)], ANY)
-      expect(await raw.numbers(stream)).toEqual([4, 5])
+      expect(await raw.readNumbers(stream)).toEqual([4, 5])
     })
 
     it('hides events before the truncation point ($tb), and keeps the stream readable even if all events are hidden', async () => {
       const stream = await createStream(5)
       await raw.client.setStreamMetadata(stream, { truncateBefore: 3 })
-      expect(await raw.numbers(stream)).toEqual([3, 4])
+      expect(await raw.readNumbers(stream)).toEqual([3, 4])
       await raw.client.setStreamMetadata(stream, { truncateBefore: 99 })
-      expect(await raw.numbers(stream)).toEqual([])
+      expect(await raw.readNumbers(stream)).toEqual([])
       expect(await raw.append(stream, [createClientEvent(5)], 4n)).toEqual(ok(5n))
-      expect(await raw.numbers(stream)).toEqual([])
+      expect(await raw.readNumbers(stream)).toEqual([])
     })
 
     it('keeps only the latest version in the metadata stream', async () => {

@@ -64,7 +64,7 @@ export const useRawClient = (engine: EsdbTestServer) => {
       return events
     },
     /** Returns the `n` field of every event in the stream. */
-    numbers: async (stream: string, options?: ReadStreamOptions): Promise<unknown> => {
+    readNumbers: async (stream: string, options?: ReadStreamOptions): Promise<unknown> => {
       const numbers: unknown[] = []
       try {
         for await (const { event } of getClient().readStream(stream, options)) {

@@ -23,16 +23,16 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
   ])('reads a five-event stream with options %o and returns %o', async (options, expected) => {
     const stream = createUniqueStreamName()
     await raw.append(stream, createEvents(5), NO_STREAM)
-    expect(await raw.numbers(stream, options)).toEqual(expected)
+    expect(await raw.readNumbers(stream, options)).toEqual(expected)
   })
 
   it('reads a stream that spans several server pages, both forward and backward', async () => {
     const stream = createUniqueStreamName()
     const numbers = Array.from({ length: 100 }, (_, n) => n)
     await raw.append(stream, createEvents(100), NO_STREAM)
-    expect(await raw.numbers(stream)).toEqual(numbers)
-    expect(await raw.numbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual(numbers.toReversed())
-    expect(await raw.numbers(stream, { fromRevision: 31n, maxCount: 33 })).toEqual(numbers.slice(31, 64))
+    expect(await raw.readNumbers(stream)).toEqual(numbers)
+    expect(await raw.readNumbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual(numbers.toReversed())
+    expect(await raw.readNumbers(stream, { fromRevision: 31n, maxCount: 33 })).toEqual(numbers.slice(31, 64))
   })
 
   it('returns JSON data, binary data, and metadata unchanged, with the creation time and position', async () => {

@@ -45,7 +45,7 @@ describe.each(esdbTestServers)('projecting malicious event content on $name', (e
   it.each(projectionDefinitions.map((definition) => [definition.name, definition] as const))(
     "runs %s without faults and matches the embedded engine's output, even after a restart",
     async (_, definition) => {
-      const { definition: isolated, streamOf, outputOf } = isolateProjection(definition)
+      const { definition: isolated, getInputStream, getOutputStream } = isolateProjection(definition)
       const instance = await workbench.startInstance(isolated)
       /**
        * The server allows 250 ms of wall-clock time per event, so a busy machine can cause a fault. In that case, re-enable the
@@ -65,7 +65,7 @@ describe.each(esdbTestServers)('projecting malicious event content on $name', (e
       const getMidpoint = ({ events }: Room): number => Math.ceil(events.length / 2)
       const append = async ({ id }: Room, events: readonly EventToAppend[]): Promise<void> => {
         for (const event of events) {
-          await instance.store.append(streamOf(id), [event], 'any')
+          await instance.store.append(getInputStream(id), [event], 'any')
         }
       }
 
@@ -83,7 +83,7 @@ describe.each(esdbTestServers)('projecting malicious event content on $name', (e
 
       for (const room of rooms) {
         const expected = getEmbeddedEntries(definition, room)
-        const stream = outputOf(room.id)
+        const stream = getOutputStream(room.id)
         await expect
           .poll(async () => (await readEmittedEntries(instance, stream)).length, { ...pollOptions, message: room.what })
           .toBe(expected.length)

@@ -21,9 +21,9 @@ export const isolateProjection = ({ name, source, version, emits }: ProjectionDe
   return {
     definition,
     /** Returns the stream to use in place of `room-{room}`. */
-    streamOf: (room: string): string => `${tag}-${room}`,
+    getInputStream: (room: string): string => `${tag}-${room}`,
     /** Returns the output stream for a room. */
-    outputOf: (room: string): string => `${category}${tag}-${room}`,
+    getOutputStream: (room: string): string => `${category}${tag}-${room}`,
   }
 }
 export type IsolatedProjection = ReturnType<typeof isolateProjection>

@@ -20,12 +20,12 @@ const openOnDouble = async (
     await store.close()
     await double.close()
   }
-  return { double, close, running: projections([createCountingProjection().definition], { check: checkDefinition }) }
+  return { double, close, projectionManager: projections([createCountingProjection().definition], { check: checkDefinition }) }
 }
 
 describe('starting projections on a server that is not ready for them', () => {
   it('names the server setting to change if projections are disabled', async () => {
-    const { running: projectionManager, close } = await openOnDouble({ projections: 'none' })
+    const { projectionManager, close } = await openOnDouble({ projections: 'none' })
     await expect(expectWithin('a response', projectionManager.start())).rejects.toThrow(/EVENT_STORE_URL.*EVENTSTORE_RUN_PROJECTIONS=All/)
     await close()
   })
@@ -42,7 +42,7 @@ describe('starting projections on a server that is not ready for them', () => {
   })
 
   it('enables $by_category if the system projections are stopped', async () => {
-    const { running: projectionManager, close } = await openOnDouble({ projections: 'standard-stopped' })
+    const { projectionManager, close } = await openOnDouble({ projections: 'standard-stopped' })
     await expectWithin('the start', projectionManager.start())
     expect(await projectionManager.status()).toMatchObject([{ status: 'Running' }])
     await close()
@@ -50,11 +50,7 @@ describe('starting projections on a server that is not ready for them', () => {
 
   it('names the required user group if the user lacks permission, and does not reveal the password', async () => {
     const users = { reader: { password: 'hush-hush', groups: ['$admins'] } }
-    const {
-      double,
-      running: projectionManager,
-      close,
-    } = await openOnDouble({ tls: true, users }, (double) => double.urlAs('reader', 'hush-hush'))
+    const { double, projectionManager, close } = await openOnDouble({ tls: true, users }, (double) => double.urlAs('reader', 'hush-hush'))
     double.faults.always({ kind: 'denied', on: 'projections' })
     const error: unknown = await expectWithin('a response', projectionManager.start()).catch((error: unknown) => error)
     expect(String(error)).toMatch(/EVENT_STORE_URL.*\$admins/)
@@ -64,19 +60,19 @@ describe('starting projections on a server that is not ready for them', () => {
   })
 
   it('succeeds despite repeated transient errors', async () => {
-    const { double, running: projectionManager, close } = await openOnDouble({})
+    const { double, projectionManager, close } = await openOnDouble({})
     const faults = (['unavailable', 'drop-before', 'drop-after', 'not-leader', 'late-answer'] as const).map(
       (kind) => ({ kind, on: 'projections' }) as const,
     )
     double.faults.random({ seed: 7, share: 0.5, faults, atMost: 20 })
     await expectWithin('the start', projectionManager.start())
-    expect(double.faults.met.length).toBeGreaterThan(0)
+    expect(double.faults.injected.length).toBeGreaterThan(0)
     expect(await projectionManager.status()).toMatchObject([{ status: 'Running', epoch: 1 }])
     await close()
   })
 
   it('throws StoreUnavailableError from status() and start() if the server goes down', async () => {
-    const { double, running: projectionManager, close } = await openOnDouble({})
+    const { double, projectionManager, close } = await openOnDouble({})
     await projectionManager.start()
     await double.stop()
     await expect(expectWithin('a response', projectionManager.status())).rejects.toThrow(StoreUnavailableError)

@@ -7,7 +7,7 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
       s.types = [typeof fromAll, typeof fromStream, typeof fromStreams, typeof fromCategory, typeof fromCategories, typeof options, typeof on_event, typeof on_any]
     }})`)
     run.feed({})
-    expect(run.stateOf()).toEqual({ types: Array(8).fill('undefined') })
+    expect(run.getState()).toEqual({ types: Array(8).fill('undefined') })
   })
 
   it('makes emit(), linkTo(), linkStreamTo(), and copyTo() available only in handlers, and log() available everywhere', () => {
@@ -17,7 +17,7 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
         s.after = [typeof emit, typeof linkTo, typeof linkStreamTo, typeof copyTo, typeof log]
       }})`)
     run.feed({})
-    expect(run.stateOf()).toEqual({ before: [...Array(4).fill('undefined'), 'function'], after: Array(5).fill('function') })
+    expect(run.getState()).toEqual({ before: [...Array(4).fill('undefined'), 'function'], after: Array(5).fill('function') })
   })
 
   it.each([
@@ -48,15 +48,15 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
   it('treats on_event() and on_any() as equivalent to when()', () => {
     const onEventRun = project(`fromAll(); on_event('Happened', function (s) { s.n = (s.n || 0) + 1 })`)
     onEventRun.feed({}, { type: 'Other' })
-    expect(onEventRun.stateOf()).toEqual({ n: 1 })
+    expect(onEventRun.getState()).toEqual({ n: 1 })
     const onAnyRun = project(`fromAll(); on_any(function (s) { s.n = (s.n || 0) + 1 })`)
     onAnyRun.feed({}, { type: 'Other' })
-    expect(onAnyRun.stateOf()).toEqual({ n: 2 })
+    expect(onAnyRun.getState()).toEqual({ n: 2 })
   })
 
   it('rejects $any combined with named handlers, in either order', () => {
-    expect(() => project(`fromAll().when({ $any: function () {}, A: function () {} })`)).toThrow(/\$any cannot stand beside/)
-    expect(() => project(`fromAll().when({ A: function () {}, $any: function () {} })`)).toThrow(/\$any cannot stand beside/)
+    expect(() => project(`fromAll().when({ $any: function () {}, A: function () {} })`)).toThrow(/\$any cannot be combined with/)
+    expect(() => project(`fromAll().when({ A: function () {}, $any: function () {} })`)).toThrow(/\$any cannot be combined with/)
   })
 
   it('allows the $init and $created handlers to be combined with an $any handler', () => {
@@ -94,7 +94,7 @@ describe('EventStoreDB compatibility: the projection compiler', () => {
     const run = project(`var types = [typeof require, typeof process, typeof setTimeout, typeof console, typeof fetch]
       fromAll().when({ Happened: function (s) { s.types = types } })`)
     run.feed({})
-    expect(run.stateOf()).toEqual({ types: Array(5).fill('undefined') })
+    expect(run.getState()).toEqual({ types: Array(5).fill('undefined') })
   })
 })
 

@@ -12,30 +12,30 @@ describe('EventStoreDB compatibility: the event source of a projection', () => {
       { stream: 'roomHistory-a', type: 'C' },
       { stream: 'room', type: 'D' },
     )
-    expect(run.stateOf()).toEqual({ seen: ['A'] })
+    expect(run.getState()).toEqual({ seen: ['A'] })
   })
 
   it('delivers only events from the streams passed to fromStream() or fromStreams()', () => {
     const singleStreamRun = project(`fromStream('room-a')${recordEventTypes}`)
     singleStreamRun.feed({ stream: 'room-a', type: 'A' }, { stream: 'room-ab', type: 'B' })
-    expect(singleStreamRun.stateOf()).toEqual({ seen: ['A'] })
+    expect(singleStreamRun.getState()).toEqual({ seen: ['A'] })
     const multiStreamRun = project(`fromStreams(['a-1', 'b-1'])${recordEventTypes}`)
     multiStreamRun.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
-    expect(multiStreamRun.stateOf()).toEqual({ seen: ['A', 'B'] })
+    expect(multiStreamRun.getState()).toEqual({ seen: ['A', 'B'] })
   })
 
   it('accepts multiple categories as an array or as separate arguments', () => {
     for (const names of [`['a', 'b']`, `'a', 'b'`]) {
       const run = project(`fromCategory(${names})${recordEventTypes}`)
       run.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
-      expect(run.stateOf()).toEqual({ seen: ['A', 'B'] })
+      expect(run.getState()).toEqual({ seen: ['A', 'B'] })
     }
   })
 
   it('delivers events from all non-system streams when the projection uses fromAll()', () => {
     const run = project(`fromAll()${recordEventTypes}`)
     run.feed({ stream: 'a-1', type: 'A' }, { stream: '$settings', type: 'B' }, { stream: 'plain', type: 'C' })
-    expect(run.stateOf()).toEqual({ seen: ['A', 'C'] })
+    expect(run.getState()).toEqual({ seen: ['A', 'C'] })
   })
 
   it('ignores events that have no handler, without creating a partition', () => {
@@ -54,7 +54,7 @@ describe('EventStoreDB compatibility: the event object', () => {
         isJson: e.isJson, category: e.category, bodyRaw: e.bodyRaw, metadataRaw: e.metadataRaw, body: e.body, same: e.body === e.data, metadata: e.metadata }
     } })`)
     run.feed(event)
-    expect(run.stateOf('room-1')).toEqual({
+    expect(run.getState('room-1')).toEqual({
       partition: 'room-1',
       streamId: 'room-1',
       eventId: 'e-1',
@@ -74,7 +74,7 @@ describe('EventStoreDB compatibility: the event object', () => {
     for (const sourceCall of [`fromCategory('room', 'b')`, 'fromAll()']) {
       const run = project(`${sourceCall}.when({ A: function (s, e) { s.category = e.category } })`)
       run.feed(event)
-      expect(run.stateOf()).toEqual({ category: null })
+      expect(run.getState()).toEqual({ category: null })
     }
   })
 
@@ -83,13 +83,13 @@ describe('EventStoreDB compatibility: the event object', () => {
       `fromAll().when({ A: function (s, e) { e.eventType = 'Z'; e.body = null; s.type = e.eventType; s.body = e.body } })`,
     )
     run.feed(event)
-    expect(run.stateOf()).toEqual({ type: 'A', body: { x: 1 } })
+    expect(run.getState()).toEqual({ type: 'A', body: { x: 1 } })
   })
 
   it("parses the body inside the projection's VM context, so that instanceof works", () => {
     const run = project(`fromAll().when({ A: function (s, e) { s.array = e.body.list instanceof Array } })`)
     run.feed({ ...event, data: { list: [1] } })
-    expect(run.stateOf()).toEqual({ array: true })
+    expect(run.getState()).toEqual({ array: true })
   })
 
   it.each(['created', 'linkMetadata', 'linkMetadataRaw'])('throws on access to the unsupported property %s', (name) => {

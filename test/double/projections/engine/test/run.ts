@@ -40,9 +40,9 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
       processor.process(recordedEvents.slice(i, i + 100))
     }
   }
-  const stateOf = (partition = ''): unknown => {
+  const getState = (partition = ''): unknown => {
     const state = partitions.get(partition)?.state
     return state ? JSON.parse(state) : null
   }
-  return { feed, stateOf, emitted, logged, partitions, restart: () => void (processor = createProcessor(startInterpreter, persist)) }
+  return { feed, getState, emitted, logged, partitions, restart: () => void (processor = createProcessor(startInterpreter, persist)) }
 }

@@ -9,48 +9,48 @@ describe('EventStoreDB compatibility: the projection state', () => {
   it('starts as an empty object if there is no $init handler', () => {
     const run = projectPerStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
     run.feed(a)
-    expect(run.stateOf('room-a')).toEqual({ was: '{}' })
+    expect(run.getState('room-a')).toEqual({ was: '{}' })
   })
 
   it('starts with the result of $init in each partition', () => {
     const run = projectPerStream('{ $init: function () { return { n: 10 } }, Happened: function (s) { s.n += 1 } }')
     run.feed(a, a, b)
-    expect([run.stateOf('room-a'), run.stateOf('room-b')]).toEqual([{ n: 12 }, { n: 11 }])
+    expect([run.getState('room-a'), run.getState('room-b')]).toEqual([{ n: 12 }, { n: 11 }])
   })
 
   it('keeps the mutated state when the handler returns undefined', () => {
     const run = projectPerStream('{ Happened: function (s) { s.n = 1 } }')
     run.feed(a)
-    expect(run.stateOf('room-a')).toEqual({ n: 1 })
+    expect(run.getState('room-a')).toEqual({ n: 1 })
   })
 
   it("is replaced by the handler's return value unless that is undefined", () => {
     const run = projectPerStream('{ Happened: function (s) { s.n = 1; return { other: 2 } } }')
     run.feed(a)
-    expect(run.stateOf('room-a')).toEqual({ other: 2 })
+    expect(run.getState('room-a')).toEqual({ other: 2 })
   })
 
   it('stays null after a handler returns null, and is reinitialized only after a partition switch', () => {
     const handlers = `{ $init: function () { return { fresh: true } }, ToNull: function () { return null }, Look: function (s) { return { saw: s } } }`
     const samePartitionRun = projectPerStream(handlers)
     samePartitionRun.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
-    expect(samePartitionRun.stateOf('room-a')).toEqual({ saw: null })
+    expect(samePartitionRun.getState('room-a')).toEqual({ saw: null })
     const switchedPartitionRun = projectPerStream(handlers)
     switchedPartitionRun.feed({ ...a, type: 'ToNull' }, { ...b, type: 'Look' }, { ...a, type: 'Look' })
-    expect(switchedPartitionRun.stateOf('room-a')).toEqual({ saw: { fresh: true } })
+    expect(switchedPartitionRun.getState('room-a')).toEqual({ saw: { fresh: true } })
   })
 
   const dateHandlers = `{ Begin: function (s) { s.at = new Date(0); s.gone = undefined }, Look: function (s) { s.kind = typeof s.at; s.has = 'gone' in s } }`
   it('is not serialized between consecutive events of the same partition', () => {
     const run = projectPerStream(dateHandlers)
     run.feed({ ...a, type: 'Begin' }, { ...a, type: 'Look' })
-    expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', has: true })
+    expect(run.getState('room-a')).toMatchObject({ kind: 'object', has: true })
   })
 
   it('is restored from JSON after a partition switch', () => {
     const run = projectPerStream(dateHandlers)
     run.feed({ ...a, type: 'Begin' }, { ...b, type: 'Begin' }, { ...a, type: 'Look' })
-    expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
+    expect(run.getState('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
   })
 
   it('is restored from JSON after a restart', () => {
@@ -58,13 +58,13 @@ describe('EventStoreDB compatibility: the projection state', () => {
     run.feed({ ...a, type: 'Begin' })
     run.restart()
     run.feed({ ...a, type: 'Look' })
-    expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
+    expect(run.getState('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
   })
 
   it('stores a BigInt as a string and a Promise as {}', () => {
     const run = project(`fromAll().when({ Happened: function (s) { s.big = 12345678901234567890n; s.later = Promise.resolve(1) } })`)
     run.feed({})
-    expect(run.stateOf()).toEqual({ big: '12345678901234567890', later: {} })
+    expect(run.getState()).toEqual({ big: '12345678901234567890', later: {} })
   })
 
   it.each(['NaN', 'Infinity', '-Infinity'])('causes a projection fault if a nested property is %s', (value) => {
@@ -85,7 +85,7 @@ describe('EventStoreDB compatibility: the projection state', () => {
     const streams = Array.from({ length: 10 }, (_, i) => ({ stream: `room-${i}` }))
     run.feed(...streams)
     run.feed(...streams)
-    expect(streams.map(({ stream }) => run.stateOf(stream))).toEqual(streams.map(() => ({ n: 2 })))
+    expect(streams.map(({ stream }) => run.getState(stream))).toEqual(streams.map(() => ({ n: 2 })))
   })
 })
 
@@ -96,7 +96,7 @@ describe('EventStoreDB compatibility: the $created handler', () => {
   it('runs once per partition before the event handler, and its return value is ignored', () => {
     const run = projectPerStream(handlers)
     run.feed({ ...a, id: 'e-1' }, { ...a, id: 'e-2' }, { ...b, id: 'e-3' }, { ...a, id: 'e-4' })
-    expect(run.stateOf('room-a')).toEqual({ by: 'e-1' })
+    expect(run.getState('room-a')).toEqual({ by: 'e-1' })
     expect(run.emitted.map(({ type }) => type)).toEqual(['Begun', 'Handled', 'Handled', 'Begun', 'Handled', 'Handled'])
   })
 
@@ -123,13 +123,13 @@ describe('EventStoreDB compatibility: a partitioned projection', () => {
       { data: { key: {} } },
     )
     expect([...run.partitions.keys()]).toEqual(['k', '7'])
-    expect(run.stateOf('7')).toEqual({ partition: '7' })
+    expect(run.getState('7')).toEqual({ partition: '7' })
   })
 
   it('uses the stream name as the partition with foreachStream', () => {
     const run = projectPerStream('{ Happened: function (s, e) { s.partition = e.partition } }')
     run.feed({ stream: 'room-x-y' })
-    expect(run.stateOf('room-x-y')).toEqual({ partition: 'room-x-y' })
+    expect(run.getState('room-x-y')).toEqual({ partition: 'room-x-y' })
   })
 })
 
@@ -149,6 +149,6 @@ describe('EventStoreDB compatibility: a running projection', () => {
     const blockThread = (): void => void Atomics.wait(waitBuffer, 0, 0, 150)
     const run = project(`fromAll().when({ Happened: function (s) { log('a'); log('b'); s.done = true } })`, { onLog: blockThread })
     run.feed({})
-    expect(run.stateOf()).toEqual({ done: true })
+    expect(run.getState()).toEqual({ done: true })
   })
 })

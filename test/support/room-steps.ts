@@ -3,7 +3,7 @@ import { eventually, type World } from './world.js'
 
 export type CommandKind = 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
 export const commandKinds: readonly CommandKind[] = ['create-room', 'update-room', 'change-owner', 'destroy-room']
-export const vendorApi: Readonly<Record<CommandKind, string>> = {
+export const vendorApiByCommand: Readonly<Record<CommandKind, string>> = {
   'create-room': 'create_room',
   'update-room': 'update_room_info',
   'change-owner': 'change_room_owner',
@@ -11,7 +11,7 @@ export const vendorApi: Readonly<Record<CommandKind, string>> = {
 }
 
 /** Creates the helpers for operation tests: actions at the vendor, commands to the service, and queries of both. */
-export const stepsIn = (world: World) => {
+export const createRoomSteps = (world: World) => {
   const callSandbox = async (method: string, path: string, body?: object) => {
     const response = await fetch(`${world.sandbox.url}/_sandbox/${path}`, { method, ...(body && { body: JSON.stringify(body) }) })
     const text = await response.text()
@@ -25,31 +25,32 @@ export const stepsIn = (world: World) => {
 
   return {
     /** Replaces the sandbox's fault settings. Omitted faults are turned off. */
-    faults: (faults: object = {}) => callSandbox('PUT', 'faults', faults),
+    setFaults: (faults: object = {}) => callSandbox('PUT', 'faults', faults),
     /** Performs a client action directly at the vendor, bypassing the service. */
-    act: (action: string, roomId: string, overrides: object = {}) =>
+    actAtVendor: (action: string, roomId: string, overrides: object = {}) =>
       callSandbox('POST', 'act', { account: 'anna', roomId, action, ...overrides }),
     /** Returns the room as the vendor sees it. */
-    truth: async (roomId: string) => (await callSandbox('GET', 'rooms')).items.find((room: { roomId: string }) => room.roomId === roomId),
+    getVendorRoom: async (roomId: string) =>
+      (await callSandbox('GET', 'rooms')).items.find((room: { roomId: string }) => room.roomId === roomId),
     /** Lists the callback commands that the vendor sent or intended to send for a room. */
-    told: (roomId: string): string[] =>
+    listCallbackCommands: (roomId: string): string[] =>
       world.sandbox.deliveries().flatMap((delivery) => (delivery.roomId === roomId ? [delivery.command] : [])),
 
     create: (roomId: string, overrides: object = {}) =>
       world.api('post', '/v1/rooms').send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', ...overrides }),
     update: (roomId: string, info: object) => world.api('patch', getRoomPath(roomId)).send(info),
-    giveTo: (roomId: string, newOwner: string) => world.api('put', `${getRoomPath(roomId)}/owner`).send({ newOwner }),
+    changeOwner: (roomId: string, newOwner: string) => world.api('put', `${getRoomPath(roomId)}/owner`).send({ newOwner }),
     destroy: (roomId: string) => world.api('delete', getRoomPath(roomId)),
     reconcile: (roomId: string) => world.api('post', `${getRoomPath(roomId)}/reconcile`),
     /** Sends a command of the given kind, with parameters that change a room made by `create`. */
-    command(kind: CommandKind, roomId: string) {
+    sendCommand(kind: CommandKind, roomId: string) {
       switch (kind) {
         case 'create-room':
           return this.create(roomId)
         case 'update-room':
           return this.update(roomId, { roomName: 'Second' })
         case 'change-owner':
-          return this.giveTo(roomId, 'ben')
+          return this.changeOwner(roomId, 'ben')
         case 'destroy-room':
           return this.destroy(roomId)
       }
@@ -61,12 +62,12 @@ export const stepsIn = (world: World) => {
       }
     },
 
-    room: (roomId: string) => get(getRoomPath(roomId)),
-    history: async (roomId: string) => (await get(`${getRoomPath(roomId)}/history?limit=500`)).items,
-    owners: (roomId: string) => get(`${getRoomPath(roomId)}/owners`),
-    operation: (operationId: string) => get(`/v1/operations/${operationId}`),
+    getRoom: (roomId: string) => get(getRoomPath(roomId)),
+    getHistory: async (roomId: string) => (await get(`${getRoomPath(roomId)}/history?limit=500`)).items,
+    getOwners: (roomId: string) => get(`${getRoomPath(roomId)}/owners`),
+    getOperation: (operationId: string) => get(`/v1/operations/${operationId}`),
     /** Waits until an operation is confirmed or rejected. */
-    ended: (operationId: string) =>
+    waitForOutcome: (operationId: string) =>
       eventually(
         () => get(`/v1/operations/${operationId}`),
         ({ status }) => status === 'confirmed' || status === 'rejected',

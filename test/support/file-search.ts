@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** Lists the files in a directory that contain a string, either verbatim or encoded as hex, base64, or Unicode escapes. */
-export const filesWith = (directory: string, text: string): readonly string[] => {
+export const findFilesContaining = (directory: string, text: string): readonly string[] => {
   const bytes = Buffer.from(text)
   // A substring has three possible base64 encodings, depending on its offset. The outermost characters depend on the neighboring bytes.
   const base64Forms = [0, 1, 2].map((offset) =>

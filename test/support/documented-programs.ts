@@ -7,7 +7,7 @@ import { join } from 'node:path'
  * Returns the code block of a Markdown page that contains `text`, exactly as a reader would copy it.
  * @throws Error unless exactly one block matches
  */
-export const codeOf = async (page: string, text: string): Promise<string> => {
+export const readCodeBlock = async (page: string, text: string): Promise<string> => {
   const markdown = await readFile(page, 'utf8')
   const blocks = [...markdown.matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code]) => code!).filter((code) => code.includes(text))
   if (blocks.length !== 1) {
@@ -22,7 +22,7 @@ export const writeNpx = async (directory: string, buildDirectory: string): Promi
   await writeFile(join(directory, 'npx'), `#!/bin/sh\nshift\nexec ${program} "$@"\n`, { mode: 0o755 })
 }
 
-export interface ForeignProgram {
+export interface ExternalProgram {
   readonly ended: Promise<unknown>
   /** Returns the program's combined standard output and standard error. */
   output(): string
@@ -33,11 +33,11 @@ export interface ForeignProgram {
 }
 
 /** Starts an external program. Its environment contains only `env`, PATH, and HOME. */
-export const startForeign = (
+export const startExternalProgram = (
   command: string,
   args: readonly string[],
   { cwd, env = {} }: { readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},
-): ForeignProgram => {
+): ExternalProgram => {
   const { PATH, HOME } = process.env
   // Use a separate process group, so that killing a shell also kills its children.
   const child = spawn(command, args, { cwd, env: { PATH, HOME, ...env }, stdio: ['ignore', 'pipe', 'pipe'], detached: true })

@@ -9,19 +9,19 @@ const earlierExport = await exportRoomAtSize(20)
 const accountExport = await ledger.export({ account: 'account-5' })
 
 interface ExportParts {
-  head: ExportHeader
+  header: ExportHeader
   rows: ExportRow[]
-  end: ExportFooter
+  footer: ExportFooter
 }
 const parseExport = (text: string): ExportParts => {
-  const [head, ...rows] = text
+  const [header, ...rows] = text
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line))
-  return { head, end: rows.pop(), rows }
+  return { header, footer: rows.pop(), rows }
 }
-const serializeExport = ({ head, rows, end }: ExportParts): string =>
-  [head, ...rows, end].map((part) => `${JSON.stringify(part)}\n`).join('')
+const serializeExport = ({ header, rows, footer }: ExportParts): string =>
+  [header, ...rows, footer].map((part) => `${JSON.stringify(part)}\n`).join('')
 const alterExport = (text: string, change: (parts: ExportParts) => void): string => {
   const parts = parseExport(text)
   change(parts)
@@ -29,11 +29,11 @@ const alterExport = (text: string, change: (parts: ExportParts) => void): string
 }
 
 /** Removes every trace of the seal, and corrects the number of events. */
-const stripSeal = ({ head, rows, end }: ExportParts): void => {
-  delete (head as { sealed?: boolean }).sealed
-  delete (end as { seal?: string }).seal
-  delete (end as { leaves?: string }).leaves
-  ;(end as { events: number }).events = rows.length
+const stripSeal = ({ header, rows, footer }: ExportParts): void => {
+  delete (header as { sealed?: boolean }).sealed
+  delete (footer as { seal?: string }).seal
+  delete (footer as { leaves?: string }).leaves
+  ;(footer as { events: number }).events = rows.length
 }
 
 /** The attacker has only the file, and wants to hide or replace events while every remaining inclusion proof stays valid. */
@@ -51,23 +51,26 @@ describe('a signed, filtered export that was tampered with', () => {
   })
 
   it.each<[string, (parts: ExportParts) => void]>([
-    ['the last events are removed and the count is lowered', ({ rows, end }) => void (rows.splice(5), Object.assign(end, { events: 5 }))],
-    ['the seal comes from another export', ({ end }) => void Object.assign(end, { seal: parseExport(accountExport).end.seal })],
+    [
+      'the last events are removed and the count is lowered',
+      ({ rows, footer }) => void (rows.splice(5), Object.assign(footer, { events: 5 })),
+    ],
+    ['the seal comes from another export', ({ footer }) => void Object.assign(footer, { seal: parseExport(accountExport).footer.seal })],
     [
       'the seal comes from an earlier export of the same room',
-      ({ end }) => void Object.assign(end, { seal: parseExport(earlierExport).end.seal }),
+      ({ footer }) => void Object.assign(footer, { seal: parseExport(earlierExport).footer.seal }),
     ],
-    ['the checkpoint is replaced with an older one', ({ end }) => void Object.assign(end, { checkpoint: ledger.checkpoint(20) })],
+    ['the checkpoint is replaced with an older one', ({ footer }) => void Object.assign(footer, { checkpoint: ledger.checkpoint(20) })],
     [
       'both the checkpoint and the size are replaced with older ones',
-      ({ head, end }) => void (Object.assign(head, { size: 20 }), Object.assign(end, { checkpoint: ledger.checkpoint(20) })),
+      ({ header, footer }) => void (Object.assign(header, { size: 20 }), Object.assign(footer, { checkpoint: ledger.checkpoint(20) })),
     ],
     ['the events come from another export', (parts) => void (parts.rows = parseExport(accountExport).rows)],
-    ['the filter is widened', ({ head }) => void Object.assign(head, { filter: { from: '2000-01-01T00:00:00.000Z' } })],
+    ['the filter is widened', ({ header }) => void Object.assign(header, { filter: { from: '2000-01-01T00:00:00.000Z' } })],
     ['two events are swapped', ({ rows }) => void rows.splice(3, 2, rows[4]!, rows[3]!)],
     ['an event is duplicated', ({ rows }) => void rows.splice(3, 0, rows[3]!)],
-    ['the seal is empty', ({ end }) => void Object.assign(end, { seal: '' })],
-    ['the seal is replaced with the checkpoint', ({ end }) => void Object.assign(end, { seal: end.checkpoint })],
+    ['the seal is empty', ({ footer }) => void Object.assign(footer, { seal: '' })],
+    ['the seal is replaced with the checkpoint', ({ footer }) => void Object.assign(footer, { seal: footer.checkpoint })],
   ])('fails verification if %s, even when unsigned exports are allowed', async (_, change) => {
     for (const allowUnsealed of [false, true]) {
       expect((await ledger.verify(alterExport(roomExport, change), { allowUnsealed })).ok).toBe(false)
@@ -80,10 +83,10 @@ describe('a signed, filtered export that was tampered with', () => {
     }
     const [a, b] = [parseExport(earlierExport), parseExport(roomExport)]
     for (const parts of [
-      { ...a, end: b.end },
-      { ...b, end: a.end },
+      { ...a, end: b.footer },
+      { ...b, end: a.footer },
       { ...b, rows: a.rows },
-      { ...b, head: a.head },
+      { ...b, head: a.header },
     ]) {
       expect((await ledger.verify(serializeExport(parts), { allowUnsealed: true })).ok).toBe(false)
     }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { runStalledSubscriberScenario } from '../../support/chaos/feed-never-reads.js'
+import { runStalledSubscriberScenario } from '../../support/chaos/feed-stalled-subscribers.js'
 import { sized } from '../../support/chaos/size.js'
 
 // The ledger's JSON is three times the memory limit, because socket buffers absorb part of it.

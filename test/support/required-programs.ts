@@ -9,7 +9,7 @@ const notInDebian = ['duckdb', 'helm']
 const lighterAlternatives: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
 
 /** Returns the path of an installed program, or undefined if it is not installed. */
-export const pathOf = (program: string): string | undefined =>
+export const findProgramPath = (program: string): string | undefined =>
   findExecutable(lighterAlternatives[program] ?? program) ?? findExecutable(program)
 
 const findExecutable = (program: string): string | undefined =>
@@ -28,13 +28,13 @@ const findExecutable = (program: string): string | undefined =>
  * Defines tests that depend on installed programs. If a program is missing, the tests are omitted and a notice is printed.
  * In CI, a missing program is a failure if `.ci/run` should have been able to install it.
  */
-export const needing = (programs: readonly string[], title: string, defineTests: () => void): void => {
-  const missingPrograms = programs.filter((program) => pathOf(program) === undefined)
+export const withRequiredPrograms = (programs: readonly string[], title: string, defineTests: () => void): void => {
+  const missingPrograms = programs.filter((program) => findProgramPath(program) === undefined)
   const missingNames = missingPrograms.join(' and no ')
   if (missingNames === '') {
     return defineTests()
   }
-  const isInstallable = pathOf('micromamba') !== undefined || missingPrograms.some((program) => !notInDebian.includes(program))
+  const isInstallable = findProgramPath('micromamba') !== undefined || missingPrograms.some((program) => !notInDebian.includes(program))
   if (!process.env['CI'] || !isInstallable) {
     return console.log(`NOT RUN: ${title}: there is no ${missingNames} on this machine.`)
   }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach } from 'vitest'
 import { serve, type Program } from './program.js'
 
 /** Registers hooks that give each test a temporary directory and kill the services that the test started. */
-export const startedPrograms = () => {
+export const setUpServiceProcesses = () => {
   let directory: string
   let programs: Program[] = []
   beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'room-ledger-process-'))))
@@ -18,7 +18,7 @@ export const startedPrograms = () => {
     await rm(directory, { recursive: true, force: true, maxRetries: 10 })
   })
   return {
-    folder: (): string => directory,
+    getDirectory: (): string => directory,
     start: (env: Readonly<Record<string, string>>): Program => {
       const program = serve(directory, env)
       programs.push(program)

@@ -1,7 +1,7 @@
 import type { JsonObject } from '#store'
 
 /** Returns the metadata that an emitted event inherits from its cause: `$correlationId` as a string, if the cause has one. */
-export const inheritedFrom = ({ $correlationId: correlationId }: JsonObject): JsonObject => {
+export const getInheritedMetadata = ({ $correlationId: correlationId }: JsonObject): JsonObject => {
   if (correlationId === undefined || correlationId === null || correlationId === '') {
     return {}
   }

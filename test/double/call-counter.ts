@@ -2,14 +2,14 @@ import type { EventEmitter } from 'node:events'
 
 /** Call counts for the gRPC streams service, by method name. */
 export interface CallCounts {
-  made(method: string): number
+  countTotal(method: string): number
   /** Returns the number of calls that are still in flight. */
-  open(method: string): number
+  countInFlight(method: string): number
 }
 
 export interface CallCounter extends CallCounts {
   /** Wraps a handler so that its calls are counted. */
-  counted<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handler: Handler): Handler
+  wrap<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handler: Handler): Handler
 }
 
 /** Creates a counter that lets tests check which methods a client used and whether it leaked any calls. */
@@ -25,9 +25,9 @@ export const createCallCounter = (): CallCounter => {
     }
   }
   return {
-    made: (method) => totalCalls.get(method) ?? 0,
-    open: (method) => openCalls.get(method)?.size ?? 0,
-    counted: (method, handler) =>
+    countTotal: (method) => totalCalls.get(method) ?? 0,
+    countInFlight: (method) => openCalls.get(method)?.size ?? 0,
+    wrap: (method, handler) =>
       ((call: never, ...rest: never[]) => {
         trackCall(method, call)
         return handler(call, ...rest)

@@ -6,7 +6,7 @@ import type { World } from './world.js'
  * @param query the export's filter, including the leading `?`
  * @param earlierCheckpoint a checkpoint that the export must extend
  */
-export const verifyExportOf = async ({ url, secret, api }: World, query = '', earlierCheckpoint?: string) => {
+export const downloadAndVerifyExport = async ({ url, secret, api }: World, query = '', earlierCheckpoint?: string) => {
   const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { keyForTests, originForTests } from './audit-key.js'
-import { allScopes, keyEntry } from './keys-file.js'
+import { ensureTestSigningKey, testLedgerOrigin } from './audit-key.js'
+import { allScopes, buildKeyEntry } from './keys-file.js'
 
 /** The vendor application that all tests use. */
 export const sdkAppId = 1400000000
@@ -14,11 +14,11 @@ export const token = 'a-callback-token'
  * disabled, because tests send callbacks for rooms that the vendor does not have, and the scan would record that as drift.
  * @param vendorUrl the vendor's base URL. The default is unreachable.
  */
-export const settingsFor = (directory: string, vendorUrl = 'http://127.0.0.1:9') => ({
+export const buildTestSettings = (directory: string, vendorUrl = 'http://127.0.0.1:9') => ({
   PORT: '0',
   DATA_DIR: directory,
-  AUDIT_SIGNING_KEY_FILE: keyForTests(),
-  LEDGER_ORIGIN: originForTests,
+  AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey(),
+  LEDGER_ORIGIN: testLedgerOrigin,
   API_KEYS_FILE: join(directory, 'keys.json'),
   LIVE_BASE_URL: vendorUrl,
   LIVE_SDK_APP_ID: String(sdkAppId),
@@ -32,12 +32,12 @@ export const settingsFor = (directory: string, vendorUrl = 'http://127.0.0.1:9')
 export const writeKey = async (directory: string): Promise<{ file: string; secret: string }> => {
   const secret = 'a-key-for-trying'
   const file = join(directory, 'keys.json')
-  await writeFile(file, JSON.stringify([keyEntry(secret, allScopes, 'all')]))
+  await writeFile(file, JSON.stringify([buildKeyEntry(secret, allScopes, 'all')]))
   return { file, secret }
 }
 
 /** Creates a function that sends JSON requests with an API key and parses the JSON responses. */
-export const callWith =
+export const createApiCaller =
   (secret: string) =>
   async (url: string, method: string, body?: object, headers: Readonly<Record<string, string>> = {}) => {
     const response = await fetch(url, {
@@ -47,4 +47,4 @@ export const callWith =
     })
     return { status: response.status, body: JSON.parse(await response.text()) }
   }
-export type Caller = ReturnType<typeof callWith>
+export type ApiCaller = ReturnType<typeof createApiCaller>

@@ -7,10 +7,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
 import { waitUntilServiceIdle } from '../wait-until-idle.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb, countOpenSockets } from '../process-stats.js'
-import { serve, urlOf, type Program } from '../program.js'
-import { settingsFor, writeKey } from '../settings-for.js'
-import { readLogOf } from '../test-store.js'
+import { readResidentMb, countOpenSockets } from '../process-stats.js'
+import { serve, waitForUrl, type Program } from '../program.js'
+import { buildTestSettings, writeKey } from '../test-settings.js'
+import { readStoreEvents } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { findFeedDifferences } from './feed-differences.js'
 import { subscribe, type Subscriber } from './feed-readers.js'
@@ -49,11 +49,11 @@ export const runStalledSubscriberScenario = async ({
   let program: Program | undefined
   let memoryTimer: NodeJS.Timeout | undefined
   try {
-    await writeManyEvents({ file, folder: directory, count: events, rooms, startedAt })
+    await writeManyEvents({ file, directory, count: events, rooms, startedAt })
     const { secret } = await writeKey(directory)
-    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    program = serve(directory, { ...buildTestSettings(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
-    const url = await urlOf(program)
+    const url = await waitForUrl(program)
     await waitUntilServiceIdle(program, url, secret)
     const startReader = (after: string, pauseAfter = Infinity): Subscriber => {
       const subscriber = subscribe({ service: () => url, secret, query: { after }, pauseAfter })
@@ -63,7 +63,7 @@ export const runStalledSubscriberScenario = async ({
     const vendor = createCallbackClient(url, 8)
     let sentCount = events
     let peakMb = 0
-    memoryTimer = setInterval(() => (peakMb = Math.max(peakMb, residentMb(pid))), 50)
+    memoryTimer = setInterval(() => (peakMb = Math.max(peakMb, readResidentMb(pid))), 50)
     const sendCallbacksFor = async (ms: number, shouldStop: () => boolean = () => false) => {
       const latencies: number[] = []
       for (const end = Date.now() + ms; Date.now() < end && !shouldStop(); await delay(1000 / rate)) {
@@ -133,7 +133,7 @@ export const runStalledSubscriberScenario = async ({
     await Promise.all(readers.map((subscriber) => subscriber.stop()))
     await vendor.close()
 
-    const ledger = await readLogOf(`sqlite:${file}`, 'room-')
+    const ledger = await readStoreEvents(`sqlite:${file}`, 'room-')
     const [baselineLatencies, stalledLatencies] = [
       liveReaders.flatMap(({ received }) => getLatencies(received.slice(0, baselineEventCount))),
       liveReaders.flatMap(({ received }) => getLatencies(received.slice(baselineEventCount))),
