@@ -112,8 +112,8 @@ export const decideVendorEvents = (state: RoomState, batch: readonly IncomingFac
 }
 
 /**
- * Returns the broadcast number (`life`) for each event that is about to be appended, or undefined for a request or its outcome. The number
- * that is stored with an event never changes, even if a late event causes the broadcasts to be renumbered.
+ * Returns the broadcast number (`life`) for each event that is about to be appended. Events that record a command or its outcome have no
+ * number. The number that is stored with an event never changes, even if a late event causes the broadcasts to be renumbered.
  */
 export const assignLifeNumbers = (state: RoomState, events: readonly UncommittedRoomEvent[]): readonly (number | undefined)[] => {
   const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)

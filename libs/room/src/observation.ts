@@ -198,9 +198,10 @@ const computeOccurredAfter = (
 }
 
 /**
- * True if a reconciliation check shows that the operation took effect. Each requested field in the response must have the requested value,
- * unless an event since the request has already confirmed that field. A response without any of the requested fields proves nothing. For a
- * create command, however, it is enough that the room exists.
+ * True if a reconciliation check shows that the operation took effect.
+ *
+ * For a create command, the room only has to exist. For other commands, the observed room must include at least one requested field. Each
+ * such field must have the requested value, unless an event has confirmed that value since the request.
  */
 export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
   if (getContradictedFields(operation, observed).length > 0) {

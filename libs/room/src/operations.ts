@@ -50,7 +50,7 @@ export interface Operation {
   readonly parameters: OperationParameters
   readonly vendor: (VendorAnswer & { readonly statistics?: Statistics }) | null
   readonly confirmation: Confirmation | null
-  /** Why the operation is unresolved, or why the ledger rejected it. It is `null` if the vendor rejected it. */
+  /** Why the operation is unresolved or was rejected by the ledger. Null if the vendor rejected the operation. */
   readonly cause: string | null
   /** When the vendor last responded, or when the service stopped waiting for a response. */
   readonly answeredAt: string | null

@@ -16,7 +16,7 @@ export interface StoredEvent {
   readonly data: object
   readonly metadata: object
   readonly revision: number
-  /** Set if the event was written by something other than the ledger. */
+  /** Explains why the event is not one of the ledger's own. Undefined for the ledger's events. */
   readonly foreign?: string
 }
 

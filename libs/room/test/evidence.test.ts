@@ -151,7 +151,7 @@ describe('confirming or rejecting an operation based on later events', () => {
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedMissing, { errorCode: 0 }, 'confirmed'],
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedPresent, { errorCode: 0 }, 'rejected'],
   ] as const)(
-    'takes a later accepted command into account (first: %s, second: %s, observed: %j, response: %j, expected: %s)',
+    'resolves %s correctly when it is followed by %s (observed: %j, response: %j, expected: %s)',
     (first, second, observation, vendor, status) => {
       const events = [...acceptedOperationEvents(first), ...buildSecondCommand(second, vendor), recordedCheck(observation)]
       expect(foldOperation(events).status).toBe(status)

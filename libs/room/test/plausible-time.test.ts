@@ -11,7 +11,7 @@ describe('isPlausibleTime', () => {
     ['2015-01-01T00:00:00.000Z', true],
     ['2014-12-31T23:59:59.999Z', false],
     ['1970-01-01T00:00:00.001Z', false],
-  ])('checks a timestamp against a receipt time of 2026-03-26T17:00Z (timestamp: %s, plausible: %s)', (claimed, expected) => {
+  ])('accepts only times from 2015 until a minute after the receipt at 2026-03-26T17:00Z (%s: %s)', (claimed, expected) => {
     expect(isPlausibleTime(claimed, receivedAt)).toBe(expected)
   })
 })

@@ -60,7 +60,7 @@ describe('a browser session', () => {
     await get(pair.replace('__Host-', '')).set('X-Forwarded-Proto', 'https').expect(401)
   })
 
-  it('is absent for an anonymous visitor, who sees the sign-in options but no service details', async () => {
+  it('shows an anonymous visitor the sign-in options, but no service details', async () => {
     const { body } = await world.anonymous.get('/session').expect(200)
     expect(body).toEqual({ sandbox: false, oidc: false, user: null, service: null })
   })

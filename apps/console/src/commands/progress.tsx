@@ -4,7 +4,7 @@ import { api, toProblem, type Schemas } from '../api/client.js'
 import { createRoomQueryPredicate } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
 import { Button, TextLines } from '../components/page.js'
-import { Badge, fieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
+import { Badge, getFieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
 import { CommandDialog } from './command-dialog.js'
@@ -119,7 +119,9 @@ export const OperationParameters = ({ operation: { parameters } }: { readonly op
     <span className="changes">
       <TextLines
         className="quiet small"
-        lines={Object.entries(parameters).map(([name, value]) => `${fieldLabel(fields, name)}: ${[value].flat().map(String).join(', ')}`)}
+        lines={Object.entries(parameters).map(
+          ([name, value]) => `${getFieldLabel(fields, name)}: ${[value].flat().map(String).join(', ')}`,
+        )}
       />
     </span>
   )

@@ -94,7 +94,7 @@ export const FieldValue = ({ value }: { readonly value: unknown }) => {
 }
 
 /** Returns a field's translated label, or its API name if it has no translation. */
-export const fieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
+export const getFieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
   Object.hasOwn(names, field) ? names[field]! : field
 
 interface DescriptionItemProps {

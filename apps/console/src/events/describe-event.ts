@@ -1,5 +1,5 @@
 import type { Schemas } from '../api/client.js'
-import { fieldLabel } from '../components/inline.js'
+import { getFieldLabel } from '../components/inline.js'
 import { markName } from '../components/sentence.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
@@ -82,7 +82,7 @@ export const useEventDescriptions = () => {
       case 'RoomCreated':
         return texts.created(who, owner === who ? undefined : owner)
       case 'RoomUpdated': {
-        const names = Object.keys(data.info ?? {}).map((name) => fieldLabel(fields, name))
+        const names = Object.keys(data.info ?? {}).map((name) => getFieldLabel(fields, name))
         return isFoundByCheck ? texts.updateFound : texts.updated(who, names.length <= maxNamedFields ? names : [])
       }
       case 'OwnerChanged':
@@ -117,5 +117,5 @@ export const useEventDescriptions = () => {
   /** Chinese puts a space after a Latin name, but not after a Chinese one such as 服务商. */
   const summarize = (event: DescribedEvent): string => buildSummary(event).replace(/^(\p{Script=Han}+) (?=\p{Script=Han})/u, '$1')
 
-  return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, describeRequester, summarize }
+  return { getTitle: (type: string): string => getFieldLabel(eventTypes, type), describeActor, describeRequester, summarize }
 }

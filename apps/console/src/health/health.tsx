@@ -4,7 +4,7 @@ import { ClipboardCheck } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
-import { Badge, DescriptionItem, fieldLabel, RoomLink } from '../components/inline.js'
+import { Badge, DescriptionItem, getFieldLabel, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 interface StatusProps {
@@ -126,7 +126,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
       <dl className="properties">
         <DescriptionItem name={texts.store} value={store.size === null ? kind : `${kind}, ${texts.megabytes(store.size / 1e6)}`} />
         {projections.map(({ name, ...progress }) => (
-          <DescriptionItem key={name} name={fieldLabel(texts.projections, name)} value={formatProgress(progress)} />
+          <DescriptionItem key={name} name={getFieldLabel(texts.projections, name)} value={formatProgress(progress)} />
         ))}
         <DescriptionItem name={texts.searchIndex} value={formatProgress(directory)} />
         <DescriptionItem name={texts.merkleTree} value={formatProgress(tree)} />

@@ -4,7 +4,7 @@ import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadMore } f
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { QueryResult, Section } from '../components/page.js'
-import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
+import { Badge, getFieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
@@ -99,7 +99,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
       <ul className="changes">
         {changes.map(({ field, before, after, applied }) => (
           <li key={field}>
-            <span className="quiet">{fieldLabel(fields, field)}:</span>{' '}
+            <span className="quiet">{getFieldLabel(fields, field)}:</span>{' '}
             {!isEmptyValue(before) && (
               <>
                 <del>

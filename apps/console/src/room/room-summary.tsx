@@ -4,7 +4,7 @@ import { ChangeOwnerDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button, Section } from '../components/page.js'
-import { AccountLink, Avatar, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
+import { AccountLink, Avatar, Badge, getFieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
 import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { TimeOrRange, usePointInTimeParams } from './shared.js'
 import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
@@ -18,7 +18,7 @@ interface RoomSummaryProps {
 export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, rooms, fields } = useUiStrings()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
-  const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [fieldLabel(fields, name), value] as const)
+  const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value] as const)
   const details = [...withLabels(info), ...Object.entries(metadata), ...withLabels(statistics ?? {})].filter(
     ([, value]) => !isEmptyValue(value),
   )
@@ -112,7 +112,7 @@ const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
         <li key={field}>
           <Badge tone="warn">{rooms.flags.uncertain}</Badge>{' '}
           {texts.uncertain(
-            fieldLabel(fields, field),
+            getFieldLabel(fields, field),
             candidates.map((value) => rooms.statuses[value as 'active'] ?? String(value ?? '–')),
             after && formatTime(after),
             formatTime(by),

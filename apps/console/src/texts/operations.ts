@@ -46,7 +46,10 @@ export const operationsPageTexts = {
     /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
     causes: {
       'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
-      'not-as-requested': ['The vendor’s response was unclear, and it did not apply the change.', '服务商没有明确响应，也没有执行变更。'],
+      'not-as-requested': [
+        'The vendor’s response was unclear. A later check showed that the change was not applied.',
+        '服务商没有明确响应。随后的核对显示变更未生效。',
+      ],
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
     unverified: (fields: readonly string[]) => [`Could not verify: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],

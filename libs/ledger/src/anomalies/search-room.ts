@@ -4,7 +4,7 @@ import { buildSegmentTimeline, findLateCallbackAnomalies, withReviews, type Anom
 import type { RoomTimeline } from '../reading/timeline/room-timeline.js'
 import type { RoomLedger } from '../room-ledger.js'
 
-/** How many anomalies to read from the room index in one time slice. */
+/** How many anomalies to read from the room index before yielding to the event loop. */
 const anomaliesPerRead = 100
 
 export interface AnomalySources {

@@ -37,7 +37,7 @@ export interface CallbackReceiverDeps {
   /** Parses a vendor callback, with `now` as its default receipt time. */
   readonly read: (incoming: RawCallback, now: string) => ParsedCallback
   readonly extension?: CallbackExtension | undefined
-  /** Finds duplicates of events that are no longer readable in a room's stream. If omitted, only the readable events are checked. */
+  /** Finds duplicates of events that EventStoreDB hides, as in a truncated stream. If omitted, only the visible events are checked. */
   readonly hiddenEvents?: HiddenEventLookup | undefined
   /** Called after a callback was quarantined because an ACL protects the room's stream. */
   readonly onAccessDenied?: (stream: string) => void

@@ -25,13 +25,13 @@ export interface ErasureRequest extends ErasureSubject {
  * An erasure request, plus the number of mentions of the account ID in text fields. The mentions are counted in advance, because they
  * cannot be counted once the events have been rewritten.
  */
-export interface PlannedErasure extends ErasureRequest {
+export interface ErasureRequestWithCounts extends ErasureRequest {
   /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
   readonly mentionCounts?: MentionCounts
 }
 
 /** An erasure that has begun and has not yet removed the account from every event. */
-export interface PendingErasure extends PlannedErasure {
+export interface PendingErasure extends ErasureRequestWithCounts {
   readonly erasureId: string
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
@@ -41,7 +41,7 @@ export interface PendingErasure extends PlannedErasure {
 }
 
 const toPending = ({ data, metadata, revision, position }: RecordedEvent, request: JsonObject): PendingErasure => ({
-  ...(request as unknown as PlannedErasure),
+  ...(request as unknown as ErasureRequestWithCounts),
   erasureId: String(data['erasureId']),
   alias: `erased:${revision + 1}`,
   position,
@@ -67,7 +67,7 @@ export class ErasureJournal {
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
-  async begin(erasureId: string, request: PlannedErasure): Promise<PendingErasure> {
+  async begin(erasureId: string, request: ErasureRequestWithCounts): Promise<PendingErasure> {
     const cipher = await loadJournalCipher(this.#store)
     const event = createNonRoomEvent('ErasureBegun', { erasureId, encrypted: cipher.encrypt(request) }, this.#now())
     // If the server has truncated all of the stream's events, the only way to learn its revision is from a failed append.

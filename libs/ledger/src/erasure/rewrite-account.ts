@@ -53,7 +53,7 @@ const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEv
 
 /**
  * Replaces the account with its alias in the given streams. Safe to repeat after a failure at any point.
- * @returns the current names of these streams
+ * @returns the names of these streams after the rewrite, which renames a stream if its room ID changes
  * @throws StoreUnavailableError
  */
 export const replaceAccountInStreams = async (

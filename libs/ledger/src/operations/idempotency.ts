@@ -67,7 +67,7 @@ const isSamePerson = (recordedName: string | undefined, requestedName: string | 
   try {
     return decodeURIComponent(recordedName).trim() === requestedName
   } catch {
-    // The recorded name contains a literal percent sign.
+    // The recorded name is not valid percent-encoding, as in `100%`, so it could only have matched exactly.
     return false
   }
 }

@@ -5,7 +5,7 @@ import type { Settings } from './load-settings.js'
 /** Matches the service's own files in the data directory. All other files there belong to the user. */
 const serviceFileNames = /\.db($|-)|\.pem($|\.)|^sandbox/
 
-/** Returns true if a directory has unrelated subdirectories, as /etc or a home directory does. Other users may need access to it. */
+/** Returns true if other users may need access to a directory, because it has unrelated subdirectories, as /etc does. */
 const isSharedDirectory = (directory: string, ownSubdirectories: readonly (string | undefined)[]): boolean =>
   existsSync(directory) &&
   readdirSync(directory, { withFileTypes: true }).some(

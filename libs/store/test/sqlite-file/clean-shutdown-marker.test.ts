@@ -50,7 +50,7 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(copy)).toBe('intact')
   })
 
-  it('reports the file as altered if the write-ahead log is not empty, and cannot be rewritten in that state', () => {
+  it('reports the file as altered, and writes no new marker, if the write-ahead log is not empty', () => {
     writeCleanShutdownMarker(file)
     writeFileSync(`${file}-wal`, 'rows')
     expect(consumeCleanShutdownMarker(file)).toBe('altered')

@@ -192,7 +192,7 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
       expect(await resumed.until(4)).toEqual(['confirmed', 9, 19, 29])
     })
 
-    it('confirms an unfiltered subscription from the start, and delivers events', async () => {
+    it('sends a confirmation and then events to an unfiltered subscription that starts at the beginning of the log', async () => {
       const { until } = recordSubscription(raw.client.subscribeToAll({ fromPosition: START }))
       await createStream(1)
       expect((await until(2))[0]).toBe('confirmed')
