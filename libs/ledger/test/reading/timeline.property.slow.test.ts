@@ -49,6 +49,10 @@ const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturban
   if (kind === 'late') {
     return events.toSpliced(target, 0, { ...fact, metadata: { ...fact.metadata, recordedAt } }).toSpliced(index, 1)
   }
+  // Only callbacks were stored twice. A `RoomObserved` event comes from a reconciliation check, which the vendor cannot retry.
+  if (fact.type === 'RoomObserved') {
+    return events
+  }
   const metadata = { ...fact.metadata, recordedAt, callback: {} } as RoomEvent['metadata']
   return events.toSpliced(target, 0, { ...fact, id: `${fact.id}-copy-${number}`, metadata })
 }
