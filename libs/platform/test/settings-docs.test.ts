@@ -25,11 +25,9 @@ describe('docs/reference/settings.md', () => {
     const numericSettings = [...code.matchAll(/(?:integer|decimal)\('([A-Z_]+)', ([\d_]+), ([\d_]+), ([\d_]+)\)/g)]
     expect(numericSettings.length).toBeGreaterThan(5)
     for (const [, name, defaultValue, min, max] of numericSettings.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
-      expect(
-        findRow(name!)
-          .split('|')[2]!
-          .match(/[\d.]+/g),
-      ).toContain(defaultValue)
+      // An empty cell stands for 0, which turns the feature off.
+      const documentedDefaults = findRow(name!).split('|')[2]!.trim() || '0'
+      expect(documentedDefaults.split(', ')).toContain(defaultValue)
       expect(findRow(name!)).toContain(`${min}–${max}`)
     }
   })
