@@ -15,8 +15,8 @@ const cases = projectionDefinitions.map((definition) => [definition.name, defini
 const countEntries = ({ emitted }: ProjectionOutput): number => Object.values(emitted).reduce((sum, entries) => sum + entries.length, 0)
 
 /** Groups the output by room, so that a failure shows only the room that differs. */
-const groupByRoom = ({ outputOf }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
-  rooms.map(({ what, id }) => ({ what, entries: emitted[outputOf(id)] }))
+const groupByRoom = ({ getOutputStream }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
+  rooms.map(({ what, id }) => ({ what, entries: emitted[getOutputStream(id)] }))
 
 it('the generated test data set is deterministic and has at least 200 rooms and 5,000 events', () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
@@ -55,7 +55,7 @@ it.each(cases)(
     const intactRooms = rooms.filter(({ removed }) => !removed)
     const roomScenario = createRoomScenario(definition, intactRooms)
     const { source } = roomScenario.scenario.definition
-    const streams = intactRooms.map((room) => ({ name: roomScenario.streamOf(room.id), events: room.events }))
+    const streams = intactRooms.map((room) => ({ name: roomScenario.getInputStream(room.id), events: room.events }))
     const kurrentOutput = await runOnKurrentEngine({ source, streams })
     if ('why' in kurrentOutput) {
       return void console.log(`Kurrent's published engine is unavailable: ${kurrentOutput.why}`)
@@ -64,9 +64,9 @@ it.each(cases)(
     expect(kurrentOutput.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
     const expected = await runOnEmbeddedEngine(roomScenario.scenario)
     for (const { what, id } of intactRooms) {
-      const expectedEntries = expected.emitted[roomScenario.outputOf(id)]!.map(({ type, data }) => ({ type, data }))
-      const entries = kurrentOutput.emitted[roomScenario.outputOf(id)] ?? []
-      const state = kurrentOutput.states[roomScenario.streamOf(id)] ?? {}
+      const expectedEntries = expected.emitted[roomScenario.getOutputStream(id)]!.map(({ type, data }) => ({ type, data }))
+      const entries = kurrentOutput.emitted[roomScenario.getOutputStream(id)] ?? []
+      const state = kurrentOutput.states[roomScenario.getInputStream(id)] ?? {}
       // The published engine stores nothing, so its events have no metadata.
       expect({ what, entries, state }).toEqual({ what, entries: expectedEntries, state: {} })
     }

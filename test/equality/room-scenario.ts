@@ -58,5 +58,5 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
     outputs: rooms.map(({ id }) => getOutputStream(id)),
     partitions: [''],
   }
-  return { scenario, streamOf: getInputStream, outputOf: getOutputStream }
+  return { scenario, getInputStream, getOutputStream }
 }

@@ -19,9 +19,9 @@ const createFakeAdopter = (
     list: async (next) => list(next, countCall(`page ${next}`)),
     close: async () => undefined,
   }
-  let getProgress = 0
-  const advance = (count = 1): void => void (getProgress += count)
-  return { adopter, callCounts, advance, getProgress: () => getProgress }
+  let progress = 0
+  const advance = (count = 1): void => void (progress += count)
+  return { adopter, callCounts, advance, getProgress: () => progress }
 }
 const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${n}`)
 

@@ -207,7 +207,7 @@ describe('the readiness endpoint', () => {
     const [response, livenessResponse] = [await http.get('/health/ready'), await http.get('/health/live')]
     await app.close()
     expect(livenessResponse.status).toBe(200)
-    return { response, log: logText() }
+    return { response, logText: logText() }
   }
 
   it('reports ready, with details, if all checks pass', async () => {
@@ -225,7 +225,7 @@ describe('the readiness endpoint', () => {
   })
 
   it('responds with 503 if a check throws, and reveals the error only in the log', async () => {
-    const { response, log: logText } = await checkReadiness({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
+    const { response, logText } = await checkReadiness({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
     expect([response.status, Object.keys(response.body.errors)]).toEqual([503, ['store']])
     expect(response.text).not.toContain('esdb')
     expect(logText).toContain('"message":"esdb://[redacted]"')

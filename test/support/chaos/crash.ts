@@ -119,7 +119,7 @@ const checkIdempotentRetries = async (
   const countVendorWrites = (): number => environment.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
   const describeState = async (): Promise<string> =>
     `${countVendorWrites()} calls, ${(await readStoreEvents(eventStoreUrl, 'room-')).length} events`
-  const beforeAction = await describeState()
+  const stateBefore = await describeState()
   const violations: string[] = []
   const keyedCommands = commands.filter(({ key }) => key !== null)
   const resendCommands = async (): Promise<void> => {
@@ -140,9 +140,9 @@ const checkIdempotentRetries = async (
   }
   await Promise.all(Array.from({ length: 8 }, resendCommands))
   const after = await describeState()
-  return beforeAction === after
+  return stateBefore === after
     ? violations
-    : [...violations, `retrying with the same keys changed the totals from ${beforeAction} to ${after}`]
+    : [...violations, `retrying with the same keys changed the totals from ${stateBefore} to ${after}`]
 }
 
 const compareRoomsWithVendor = async (

@@ -83,10 +83,10 @@ describe('a signed, filtered export that was tampered with', () => {
     }
     const [a, b] = [parseExport(earlierExport), parseExport(roomExport)]
     for (const parts of [
-      { ...a, end: b.footer },
-      { ...b, end: a.footer },
+      { ...a, footer: b.footer },
+      { ...b, footer: a.footer },
       { ...b, rows: a.rows },
-      { ...b, head: a.header },
+      { ...b, header: a.header },
     ]) {
       expect((await ledger.verify(serializeExport(parts), { allowUnsealed: true })).ok).toBe(false)
     }

@@ -33,8 +33,8 @@ export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomDestroyed' || type === 'RoomObserved' || metadata.source === 'reconciliation'
 
 const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-const isWithinBounds = (at: string, { after: isAfterDestroy, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
-  (isAfterDestroy === null || at > isAfterDestroy) && at < by
+const isWithinBounds = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
+  (after === null || at > after) && at < by
 
 /** Returns the room that results from the facts. With `at`, returns the room at that time and its uncertain fields. */
 export const referenceRoom = (
@@ -212,8 +212,8 @@ const findUncertainInfo = (steps: readonly ReferenceStep[], life: number): Refer
       if (!before || !reportsStateOnly(step.fact) || isEqual(oldValue, newValue)) {
         return []
       }
-      const isAfterDestroy = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
-      return [{ field, candidates: [oldValue, newValue], after: isAfterDestroy, by: step.time }]
+      const after = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
+      return [{ field, candidates: [oldValue, newValue], after, by: step.time }]
     })
   })
 }

@@ -7,9 +7,9 @@ import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
-const { start, openStore: store } = useEsdbDoubles()
+const { start, openStore } = useEsdbDoubles()
 /** The retry budget is not under test here, so it is large enough that a busy machine cannot exhaust it. */
-const openStore = (double: Double) => store(double, { retryForMs: 120_000 })
+const openStoreWithLongRetries = (double: Double) => openStore(double, { retryForMs: 120_000 })
 
 const appendFaults: Fault[] = [
   { on: 'append', kind: 'drop-before' },
@@ -107,7 +107,7 @@ const perform = async (double: Double, action: string): Promise<void> => {
 describe('the store, on a server with random faults', () => {
   it('stores every acknowledged event exactly once and in order', async () => {
     const double = await start()
-    const store = await openStore(double)
+    const store = await openStoreWithLongRetries(double)
     await fc.assert(
       fc.asyncProperty(faultPlans, async ({ actions, ...plan }) => {
         double.faults.random(plan)
@@ -125,7 +125,7 @@ describe('the store, on a server with random faults', () => {
 
   it('does not lose or duplicate events across 500 appends with 50 injected faults', async () => {
     const double = await start()
-    const store = await openStore(double)
+    const store = await openStoreWithLongRetries(double)
     double.faults.random({ seed: 20_260_326, share: 0.12, faults: appendFaults, atMost: 50 })
     await expectExactlyOnce(store, createUniqueCategory(), 20, 25, async () => {
       for (const action of ['drop', 'cut', 'restart', 'drop', 'graceful']) {

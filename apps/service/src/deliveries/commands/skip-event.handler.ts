@@ -35,9 +35,9 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
     const { types } = webhook.registration
     const { roomId } = getWebhookSettings(webhook.registration)
 
-    const position = await resolveCursor(this.feed, cursor, 'cursor')
-    if (isRefusal(position)) {
-      return position
+    const place = await resolveCursor(this.feed, cursor, 'cursor')
+    if (isRefusal(place)) {
+      return place
     }
     const event = decodeFeedCursor(cursor)
     if (!event) {
@@ -51,14 +51,14 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
       }
     }
 
-    const skippedEvent = { stream: event.stream, revision: event.revision, position: position.position, cursor }
+    const skippedEvent = { stream: event.stream, revision: event.revision, position: place.position, cursor }
     const problem = await this.registry.skip(name, skippedEvent, {
       locate: async (otherCursor) => {
         const located = await this.feed.locate(otherCursor)
         return located.ok ? located.place.position : undefined
       },
       after: (position) => this.feed.readEventsAfter({ position }, { types, roomId }),
-      rest: () => this.feed.readEventsAfter(position, { types, roomId: event.roomId }),
+      rest: () => this.feed.readEventsAfter(place, { types, roomId: event.roomId }),
     })
     return problem && { refused: 'not-skipped', field: 'cursor', problem }
   }
