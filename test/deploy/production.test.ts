@@ -37,7 +37,7 @@ describe('the production Compose file', () => {
   })
 
   it('has resource limits and runs as a non-root user on a read-only file system', () => {
-    expect(service).toMatchObject({ limited: true, user: '1000:1000', readOnly: true, capDrop: ['ALL'] })
+    expect(service).toMatchObject({ hasResourceLimits: true, user: '1000:1000', readOnly: true, capDrop: ['ALL'] })
     expect(service.ports).toEqual(['127.0.0.1:3000:3000'])
   })
 
