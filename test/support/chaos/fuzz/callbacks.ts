@@ -77,9 +77,13 @@ export const generateFuzzedCallback = (choose: RandomChooser, junk: readonly str
   const text = chance(0.2) ? JSON.stringify(body) : mutate(choose, junk, body)
   const bytes = chance(0.3) ? corruptJson(choose, text) : Buffer.from(text)
   const isLarge = chance(0.002)
+  const method = chance(0.97) ? 'POST' : pick(['GET', 'PUT', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY'])
+  const path = chance(0.97) ? '/callbacks/live' : pick(paths)
+  // `GET /callbacks` is a valid request for a console page, not a malformed callback.
+  const isConsolePage = method === 'GET' && path === '/callbacks'
   return {
-    method: chance(0.97) ? 'POST' : pick(['GET', 'PUT', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY']),
-    path: `${chance(0.97) ? '/callbacks/live' : pick(paths)}?${generateQuery(choose, junk, body.CallbackCommand)}`,
+    method: isConsolePage ? 'POST' : method,
+    path: `${path}?${generateQuery(choose, junk, body.CallbackCommand)}`,
     headers: [
       ['Content-Type', pick(contentTypes)],
       ...(chance(0.03) ? [['Content-Encoding', pick(['gzip', 'identity', 'br'])] as const] : []),

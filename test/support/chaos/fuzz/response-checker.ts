@@ -41,11 +41,8 @@ export const createResponseChecker = (secrets: readonly string[]) => {
       const type = String(json?.['type'])
       const problemType = Object.entries(problemTypes).find(([slug]) => type === `/problems/${slug}`)?.[1]
       const isReadiness = request.path.startsWith('/health/') && status === 503
-      // A mutated request can hit a console page, such as `GET /callbacks`. The program under test is built without the console.
-      const isConsolePage = request.method === 'GET' && status === 404 && body.startsWith('The console has not been built.')
       if (
         !isReadiness &&
-        !isConsolePage &&
         (!problemType || problemType.status !== status || !headers.get('content-type')?.startsWith('application/problem+json'))
       ) {
         report(request, `the ${status} response is not a documented problem type: ${body.slice(0, 300)}`)
