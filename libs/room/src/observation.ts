@@ -200,8 +200,8 @@ const computeOccurredAfter = (
 /**
  * True if a reconciliation check shows that the operation took effect.
  *
- * For a create command, the room only has to exist. For other commands, the observed room must include at least one requested field. Each
- * such field must have the requested value, unless an event has confirmed that value since the request.
+ * The check must not contradict the request (see `getContradictedFields`). That is enough for a create or destroy command, and for a room
+ * that no longer exists. Otherwise, the check or an event since the request must also have reported at least one requested field.
  */
 export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
   if (getContradictedFields(operation, observed).length > 0) {
