@@ -7,5 +7,5 @@ export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReachedResult, ty
 export { forEachConcurrent } from './for-each-concurrent.js'
 export { createKeyedBatcher } from './keyed-batcher.js'
 export { KeyedMutex } from './keyed-mutex.js'
-export { mapWithoutBlocking, yieldIfBusy } from './time-slices.js'
+export { forEachWithoutBlocking, mapWithoutBlocking, yieldIfBusy } from './time-slices.js'
 export { PeriodicTask, type PeriodicTaskOptions } from './periodic-task.js'

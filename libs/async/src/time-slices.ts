@@ -27,17 +27,24 @@ export const yieldIfBusy = async (): Promise<void> => {
 /** How many items to process before checking whether it is time to yield to the event loop. */
 const itemsPerStep = 20
 
-/** Works like `Array.prototype.map`, but does not block the event loop if the list is long. */
-export const mapWithoutBlocking = async <Item, Result>(
-  items: readonly Item[],
-  convert: (item: Item, index: number) => Result,
-): Promise<Result[]> => {
-  const results: Result[] = []
-  for (const [index, item] of items.entries()) {
-    results.push(convert(item, index))
-    if (results.length % itemsPerStep === 0) {
+/** Calls `visit` for each item, but does not block the event loop if there are many items. */
+export const forEachWithoutBlocking = async <Item>(items: Iterable<Item>, visit: (item: Item, index: number) => void): Promise<void> => {
+  let index = 0
+  for (const item of items) {
+    visit(item, index)
+    index += 1
+    if (index % itemsPerStep === 0) {
       await yieldIfBusy()
     }
   }
+}
+
+/** Works like `Array.prototype.map`, but does not block the event loop if there are many items. */
+export const mapWithoutBlocking = async <Item, Result>(
+  items: Iterable<Item>,
+  convert: (item: Item, index: number) => Result,
+): Promise<Result[]> => {
+  const results: Result[] = []
+  await forEachWithoutBlocking(items, (item, index) => results.push(convert(item, index)))
   return results
 }

@@ -168,21 +168,26 @@ export const buildRoomTimeline = <T>(
   summarize: (fact: T) => FactSummary,
   initial = initialLifecycle,
 ): RoomTimelineEntry<T>[] => {
-  const sorted = [...facts].map((fact) => ({ fact, summary: summarize(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
-  const placed: RoomTimelineEntry<T>[] = []
+  const summarized = [...facts].map((fact) => ({ fact, summary: summarize(fact) }))
+  return [...iterateRoomTimeline(summarized, initial)]
+}
+
+/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
+export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = initialLifecycle): Generator<RoomTimelineEntry<T>> {
+  const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary))
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let { owner } = initial
   let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : undefined
-  const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
+  const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): RoomTimelineEntry<T> => {
     const next = beginsLostLife
       ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
       : createNextTimelineEntry(lifecycle, fact, summary, at)
-    placed.push(next)
     const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== 'RoomDestroyed'
     const previousOwner = next.beginsLife ? undefined : owner
     owner = isOpen ? (summary.to ?? previousOwner) : undefined
     lifecycle = { life: next.life, isOpen }
+    return next
   }
   const mustDefer = (index: number, create: Entry<T>): boolean => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
 
@@ -194,19 +199,19 @@ export const buildRoomTimeline = <T>(
       deferredCreates.push(next)
       continue
     }
-    place(next, occurredAt, index === lostLifeStart)
+    const placed = place(next, occurredAt, index === lostLifeStart)
+    yield placed
     if (type !== 'RoomDestroyed') {
       continue
     }
     while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) {
-      place(deferredCreates.shift()!, occurredAt)
+      yield place(deferredCreates.shift()!, occurredAt)
     }
-    const hasEndedLife = !lifecycle.isOpen && !placed.at(-1)!.afterDestroy
+    const hasEndedLife = !lifecycle.isOpen && !placed.afterDestroy
     if (hasEndedLife) {
       lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt)
     }
   }
-  return placed
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { mapWithoutBlocking } from '#async'
+import { forEachWithoutBlocking, mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
@@ -211,19 +211,25 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       const redactedEvents = await mapWithoutBlocking(events, (event) =>
         redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds),
       )
-      const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
+      const changedEvents = new Set<RecordedEvent>()
+      const changedIds = new Set<unknown>()
+      await forEachWithoutBlocking(events, (event, index) => {
+        if (redactedEvents[index] !== event) {
+          changedEvents.add(event)
+          changedIds.add(event.id)
+        }
+      })
       // A replay event's ID is derived from the quarantined callback's ID. Replace both IDs, because either could be used to guess the
       // account.
-      const changedIds = new Set<unknown>([...changedEvents].map(({ id }) => id))
       for (const event of events) {
         if (event.type === 'CallbackReplayed' && event.foreign === undefined && changedIds.has(event.data['eventId'])) {
           changedEvents.add(event)
         }
       }
       // Never change a replacement ID once it has been assigned, because other streams may already refer to it.
-      for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
+      await forEachWithoutBlocking(await assignNewIds(events, changedEvents), ([oldId, newId]) => {
         newIds.set(oldId, newIds.get(oldId) ?? newId)
-      }
+      })
       const replacements = await mapWithoutBlocking(events, (event, index) => finish(event, redactedEvents[index]!))
       return replacements.filter((replacement) => replacement !== undefined)
     },

@@ -1,11 +1,12 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { forEachWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
-import { isRoomNotFound } from '#live-engine'
-import { foldRoom, getRoomIdOfStream, isOperationOpen, parseRoomStreamName, readRoomEvents, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, isOperationOpen, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { merkleTreeStreams } from '../streams.js'
 import { createEraser, getDefaultMentionPolicy, type Eraser, type Mention, type MentionPolicy } from './eraser.js'
 import { isDeliveryProgressStream, scanForAccount, sortStreamsForErasure } from './find-account.js'
+import { foldRoomWithoutBlocking } from './fold-without-blocking.js'
 import { readWholeStream } from './own-events.js'
 
 const maxListedMentions = 100
@@ -57,7 +58,7 @@ export interface ErasurePlan extends ErasureCounts {
 
 const findBlockers = async (store: EventStore, stream: string, account: string, eraser: Eraser): Promise<readonly ErasureBlocker[]> => {
   const roomId = parseRoomStreamName(stream)
-  const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), isRoomNotFound))
+  const { life, operations } = await foldRoomWithoutBlocking(await Array.fromAsync(store.readStream(stream)))
   const isActive = life?.status === 'active'
   const isRenamed = eraser.renameRoom(roomId) !== roomId
   const blockers: ErasureBlocker[] = []
@@ -109,7 +110,7 @@ export const planErasure = async (
     // Count only the events that the Merkle tree covers. The other streams contain the service's internal bookkeeping.
     if (isAuditedStream(merkleTreeStreams, stream)) {
       events += replacements.length
-      replacements.forEach(({ before }) => eventIds.add(before.id))
+      await forEachWithoutBlocking(replacements, ({ before }) => eventIds.add(before.id))
     }
     const roomId = getRoomIdOfStream(stream)
     if (roomId !== undefined && replacements.length > 0) {

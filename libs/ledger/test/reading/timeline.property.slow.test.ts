@@ -15,13 +15,11 @@ import {
   toOwnerTrailEntry,
   toRoomView,
   type PointInTimeFilter,
-  type RoomEvent,
   type RoomState,
 } from '#room'
 import { scaleCaseCount } from '../../../../test/support/random-cases.js'
 import { toHistoryEntry } from '../../../room/test/fixtures.js'
-import { getQueryTimes, withStatistics } from '../../../room/test/ledgers.js'
-import { arbitraryLongRooms } from '../../../room/test/recorded-rooms.js'
+import { getQueryTimes } from '../../../room/test/ledgers.js'
 import { readRoomLifeEnds } from '../../src/reading/life-ends.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
 import { readOwnerAt } from '../../src/reading/ownerships.js'
@@ -29,49 +27,8 @@ import { readFinishedOperation, readRoomAsOf } from '../../src/reading/room-as-o
 import { readHistoryPage, type HistoryQuery } from '../../src/reading/room-history.js'
 import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
 import { isRefusal, type Refusal } from '../../src/refusal.js'
+import { arbitraryDisturbedRooms } from './disturbed-rooms.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
-
-interface Disturbance {
-  readonly kind: 'late' | 'duplicate'
-  readonly place: number
-  readonly delay: number
-}
-
-/** Records a fact later than before, or a second time under another ID, as earlier releases did with a reformatted retry. */
-const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturbance, number: number): readonly RoomEvent[] => {
-  const index = place % events.length
-  const fact = events[index]
-  if (!fact || !isFact(fact)) {
-    return events
-  }
-  const target = Math.min(events.length, index + 1 + delay)
-  const { recordedAt } = events[target - 1]!.metadata
-  if (kind === 'late') {
-    return events.toSpliced(target, 0, { ...fact, metadata: { ...fact.metadata, recordedAt } }).toSpliced(index, 1)
-  }
-  // Only callbacks were stored twice. A `RoomObserved` event comes from a reconciliation check, which the vendor cannot retry.
-  if (fact.type === 'RoomObserved') {
-    return events
-  }
-  const metadata = { ...fact.metadata, recordedAt, callback: {} } as RoomEvent['metadata']
-  return events.toSpliced(target, 0, { ...fact, id: `${fact.id}-copy-${number}`, metadata })
-}
-
-/** Generates rooms with late and duplicate facts. Removing creates and destroys makes some lives long. */
-const rooms = fc
-  .record({
-    events: arbitraryLongRooms,
-    keepEvery: fc.constantFrom(1, 4, 1_000),
-    disturbances: fc.array(fc.record({ kind: fc.constantFrom('late', 'late', 'duplicate'), place: fc.nat(200), delay: fc.nat(60) }), {
-      maxLength: 6,
-    }),
-  })
-  .map(({ events, keepEvery, disturbances }) => {
-    const remaining = events
-      .filter(({ type }, index) => !['RoomCreated', 'RoomDestroyed'].includes(type) || index % keepEvery === 0)
-      .map((event) => (isFact(event) ? withStatistics(event) : event))
-    return disturbances.reduce(disturb, remaining as readonly RoomEvent[]).map((event, revision) => ({ ...event, revision }))
-  })
 
 const readEveryPage = async <Page extends { readonly nextCursor: string | null }>(
   readPage: (cursor?: string) => Promise<Page | Refusal>,
@@ -159,7 +116,7 @@ it('returns the same query results as replaying the full history, even with late
   let segmentCount = 0
   const numRuns = scaleCaseCount(400)
   const property = fc.asyncProperty(
-    rooms,
+    arbitraryDisturbedRooms,
     fc.integer({ min: 1, max: 5 }),
     fc.array(fc.tuple(fc.nat(100), queries), { minLength: 1, maxLength: 3 }),
     async (events, factsPerSegment, steps) => {

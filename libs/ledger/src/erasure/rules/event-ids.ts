@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { forEachWithoutBlocking } from '#async'
 import type { RecordedEvent } from '#store'
 
 /**
@@ -11,11 +12,21 @@ const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(
  * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
  * that order. Otherwise, the room's owner trail could change. For example, an event between `3a…` and `9f…` gets a new ID in that range.
  */
-export const assignNewIds = (events: readonly RecordedEvent[], redactedEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
+export const assignNewIds = async (
+  events: readonly RecordedEvent[],
+  redactedEvents: ReadonlySet<RecordedEvent>,
+): Promise<ReadonlyMap<string, string>> => {
+  const eventsByTime = new Map<unknown, RecordedEvent[]>()
+  await forEachWithoutBlocking(events, (event) => {
+    const simultaneous = eventsByTime.get(event.metadata['occurredAt']) ?? []
+    simultaneous.push(event)
+    eventsByTime.set(event.metadata['occurredAt'], simultaneous)
+  })
+
   const ids = new Map<string, string>()
-  for (const simultaneous of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
+  await forEachWithoutBlocking(eventsByTime.values(), (simultaneous) => {
     if (!simultaneous.some((event) => redactedEvents.has(event))) {
-      continue
+      return
     }
     const sorted = simultaneous.toSorted((a, b) => (a.id < b.id ? -1 : 1))
     const isReplaced = (event: RecordedEvent | undefined): boolean =>
@@ -34,7 +45,7 @@ export const assignNewIds = (events: readonly RecordedEvent[], redactedEvents: R
       }
       from = end
     }
-  }
+  })
   return ids
 }
 

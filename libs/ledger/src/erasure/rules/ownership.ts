@@ -1,5 +1,5 @@
-import { mapWithoutBlocking } from '#async'
-import { buildRoomTimeline, isFact, summarizeFact, toInMemoryFact, toRoomEvent } from '#room'
+import { forEachWithoutBlocking, mapWithoutBlocking } from '#async'
+import { isFact, iterateRoomTimeline, summarizeFact, toInMemoryFact, toRoomEvent } from '#room'
 import type { RecordedEvent } from '#store'
 
 export interface RoomOwnership {
@@ -14,33 +14,42 @@ export interface RoomOwnership {
  */
 export const analyzeOwnership = async (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): Promise<RoomOwnership> => {
   const roomEvents = await mapWithoutBlocking(events, toRoomEvent)
-  const timeline = buildRoomTimeline(await mapWithoutBlocking(roomEvents.filter(isFact), toInMemoryFact), summarizeFact)
-  const listOwners = (entries: typeof timeline): readonly string[] =>
-    entries.flatMap(({ summary }) => [summary.from, summary.to]).filter((owner) => owner !== undefined)
+  const facts = await mapWithoutBlocking(roomEvents.filter(isFact), toInMemoryFact)
+  const summarized = await mapWithoutBlocking(facts, (fact) => ({ fact, summary: summarizeFact(fact) }))
+  const timeline = await mapWithoutBlocking(iterateRoomTimeline(summarized), (entry) => entry)
 
-  const soleOwnerLives = new Set<number>()
-  for (const [life, entries] of Map.groupBy(timeline, (entry) => entry.life)) {
-    const owners = listOwners(entries.filter(({ afterDestroy }) => !afterDestroy))
-    if (owners.length > 0 && owners.every(isAccount)) {
-      soleOwnerLives.add(life)
+  let hasOwnedRoom = false
+  const isSoleOwnerByLife = new Map<number, boolean>()
+  await forEachWithoutBlocking(timeline, ({ summary, life, afterDestroy }) => {
+    const owners = [summary.from, summary.to].filter((owner) => owner !== undefined)
+    hasOwnedRoom ||= owners.some(isAccount)
+    if (owners.length > 0 && !afterDestroy) {
+      isSoleOwnerByLife.set(life, isSoleOwnerByLife.get(life) !== false && owners.every(isAccount))
     }
-  }
-  const soleOwnerEventIds = new Set(timeline.filter(({ life }) => soleOwnerLives.has(life)).map(({ fact }) => fact.id))
+  })
+
+  const soleOwnerEventIds = new Set<string>()
+  const lifeByOperationId = new Map<string | undefined, number>()
+  await forEachWithoutBlocking(timeline, ({ fact, life }) => {
+    lifeByOperationId.set(fact.metadata.operationId, life)
+    if (isSoleOwnerByLife.get(life)) {
+      soleOwnerEventIds.add(fact.id)
+    }
+  })
 
   // A request belongs to the same life of the room as the event that confirmed it. An unconfirmed update request belongs to the life that
   // was current when the request was recorded.
-  const lifeByOperationId = new Map(timeline.map(({ fact, life }) => [fact.metadata.operationId, life]))
-  for (const event of soleOwnerLives.size > 0 ? roomEvents : []) {
+  await forEachWithoutBlocking(soleOwnerEventIds.size > 0 ? roomEvents : [], (event) => {
     if (event.type !== 'RoomUpdateRequested' && event.type !== 'RoomCreationRequested') {
-      continue
+      return
     }
     let life = lifeByOperationId.get(event.data.operationId)
     if (life === undefined && event.type === 'RoomUpdateRequested') {
       life = timeline.findLast(({ at }) => at <= event.metadata.recordedAt)?.life
     }
-    if (life !== undefined && soleOwnerLives.has(life)) {
+    if (life !== undefined && isSoleOwnerByLife.get(life)) {
       soleOwnerEventIds.add(event.id)
     }
-  }
-  return { hasOwnedRoom: listOwners(timeline).some(isAccount), soleOwnerEventIds }
+  })
+  return { hasOwnedRoom, soleOwnerEventIds }
 }

@@ -10,6 +10,12 @@ import {
 } from '#room'
 import { toSegmentEvents, type SegmentReader } from './segment-reader.js'
 
+/** The minimum number of facts in a segment, unless the caller chooses another. */
+export const defaultFactsPerSegment = 80
+
+/** The number of events that `addInBatches` folds at a time. */
+const eventsPerBatch = 100
+
 /**
  * Groups events into timeline segments. Add batches of events in the order in which they occurred. Within a batch, the order does not
  * matter.
@@ -42,6 +48,14 @@ export class SegmentBuilder {
     this.#events = this.#events.concat(events)
     if (this.#events.length >= this.#nextSplitAt) {
       await this.#split()
+    }
+  }
+
+  /** Adds any number of events, in any order, without blocking the event loop. */
+  async addInBatches(events: readonly RoomEvent[]): Promise<void> {
+    const sorted = events.toSorted(compareByEventTime)
+    for (let offset = 0; offset < sorted.length; offset += eventsPerBatch) {
+      await this.add(sorted.slice(offset, offset + eventsPerBatch))
     }
   }
 
@@ -78,9 +92,6 @@ export interface SegmentSource {
   readonly minFacts: number
 }
 
-/** The number of late events to fold at a time. */
-const lateEventsPerStep = 100
-
 /**
  * Adds newly recorded events to a room's segments. An event that belongs to the last segment is applied immediately. An event that belongs
  * to an earlier segment invalidates the snapshots of all later segments. Those segments are rebuilt in a single pass, after all new events
@@ -116,11 +127,8 @@ const insertLateEvents = async (
   const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
   for (let index = first; index < segments.length; index += 1) {
     const { facts, calls } = await reader.readSegment(roomId, segments[index]!)
-    // An import may add thousands of events to one segment, so add them in small batches to avoid blocking the event loop.
-    const events = [...facts, ...calls, ...(lateEventsByIndex.get(index) ?? [])].toSorted(compareByEventTime)
-    for (let offset = 0; offset < events.length; offset += lateEventsPerStep) {
-      await builder.add(events.slice(offset, offset + lateEventsPerStep))
-    }
+    // An import may add thousands of events to one segment.
+    await builder.addInBatches([...facts, ...calls, ...(lateEventsByIndex.get(index) ?? [])])
   }
   return (await builder.finish()).segments
 }

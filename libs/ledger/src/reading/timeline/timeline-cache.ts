@@ -5,7 +5,7 @@ import { createFirstSnapshot, createSegment, initialLifecycle, type RoomEvent, t
 import type { EventStore, VersionedState } from '#store'
 import { OperationIndex } from './operation-index.js'
 import type { RoomTimeline } from './room-timeline.js'
-import { addEventsToSegments } from './segment-builder.js'
+import { defaultFactsPerSegment, addEventsToSegments } from './segment-builder.js'
 import { OutdatedSegmentError, SegmentReader } from './segment-reader.js'
 
 export interface TimelineCacheOptions {
@@ -105,7 +105,7 @@ export class TimelineCache {
 
   #createEmptyTimeline(roomId: string, room: RoomState, reader: SegmentReader): RoomTimeline {
     const segments = [createSegment(createFirstSnapshot(room.emptied ?? initialLifecycle), [], [])]
-    const minFacts = this.#options.factsPerSegment ?? 80
+    const minFacts = this.#options.factsPerSegment ?? defaultFactsPerSegment
     return { roomId, room, revision: -1, segments, operations: new OperationIndex(), reader, minFacts }
   }
 }

@@ -1,0 +1,40 @@
+import { forEachWithoutBlocking, mapWithoutBlocking } from '#async'
+import { isRoomNotFound } from '#live-engine'
+import {
+  createFirstSnapshot,
+  evolveEmptiedLives,
+  evolveOperations,
+  getRoomStateInSegment,
+  initialLifecycle,
+  isFact,
+  readRoomEvents,
+  toInMemoryFact,
+  type RecordedFact,
+  type RoomState,
+} from '#room'
+import type { RecordedEvent } from '#store'
+import { defaultFactsPerSegment, SegmentBuilder } from '../reading/timeline/segment-builder.js'
+
+/**
+ * Returns the same `life` and `operations` as `foldRoom`, but works in short time slices, so that a long stream does not delay callbacks.
+ * @param stored All events of the room's stream, in stream order.
+ */
+export const foldRoomWithoutBlocking = async (stored: readonly RecordedEvent[]): Promise<Pick<RoomState, 'life' | 'operations'>> => {
+  const facts: RecordedFact[] = []
+  let operations: RoomState['operations'] = []
+  let emptied: RoomState['emptied']
+  const events = await mapWithoutBlocking(stored, (event) => readRoomEvents([event], isRoomNotFound)[0]!)
+  await forEachWithoutBlocking(events, (event) => {
+    operations = evolveOperations(operations, event)
+    emptied = evolveEmptiedLives(emptied, [event])
+    if (isFact(event)) {
+      facts.push(toInMemoryFact(event))
+    }
+  })
+
+  const builder = new SegmentBuilder([], createFirstSnapshot(emptied ?? initialLifecycle), defaultFactsPerSegment)
+  await builder.addInBatches(facts)
+  const { segments, lastEvents } = await builder.finish()
+  const { life } = getRoomStateInSegment(segments, segments.length - 1, lastEvents.facts, undefined).state
+  return { life, operations }
+}
