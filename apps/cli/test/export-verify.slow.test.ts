@@ -71,6 +71,9 @@ describe('the CLI, when exporting or verifying a ledger', () => {
       }).end()
     }).listen(0, '127.0.0.1')
     await once(relay, 'listening')
+    // Several tests read these two exports.
+    await runExport('all.ndjson')
+    await runExport('room-one.ndjson', '--room', 'one')
   })
   afterAll(async () => {
     relay.close()
@@ -81,24 +84,26 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('verifies a full export with each supported key format, and checks it against an older checkpoint', async () => {
-    expect(await runExport('all.ndjson')).toMatchObject({ code: 0, stdout: expect.stringMatching(/all\.ndjson: \d+ events\. Verify it/) })
-    expect(existsSync(pathTo('all.ndjson.part'))).toBe(false)
+    expect(await runExport('full.ndjson')).toMatchObject({ code: 0, stdout: expect.stringMatching(/full\.ndjson: \d+ events\. Verify it/) })
+    expect(existsSync(pathTo('full.ndjson.part'))).toBe(false)
     const vkey = readFileSync(pathTo('key.vkey'), 'utf8').trim()
     const verifiedResult = {
       code: 0,
       stdout: expect.stringMatching(/^Verified: \d+ events\. This is the complete ledger room-ledger\.local\/tests/),
     }
-    expect(await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject(verifiedResult)
-    expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject({ code: 2 })
+    expect(await run(['verify', pathTo('full.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject(verifiedResult)
+    expect(await run(['verify', pathTo('full.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject({
+      code: 2,
+    })
     writeFileSync(pathTo('public-keys.json'), await callApi('/v1/audit/public-keys'))
-    expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(
+    expect(await run(['verify', pathTo('full.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(
       verifiedResult,
     )
-    const checkpointResult = await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
+    const checkpointResult = await run(['verify', pathTo('full.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
     expect(checkpointResult).toMatchObject(verifiedResult)
     expect(checkpointResult.stdout).toMatch(/is consistent with the older checkpoint, which covers \d+ events/)
     expect(checkpointResult.stderr).toMatch(/Verifying: \d+ of \d+ kB/)
-    const pemArgs = ['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--origin']
+    const pemArgs = ['verify', pathTo('full.ndjson'), '--key', pathTo('key.pem'), '--origin']
     expect(await run([...pemArgs, 'other.example'])).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('belongs to the ledger room-ledger.local'),
@@ -146,7 +151,7 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('resumes a partial download from an earlier run, discarding its incomplete last line', async () => {
-    const fullExport = readFileSync(pathTo('cut-twice.ndjson'), 'utf8')
+    const fullExport = readFileSync(pathTo('room-one.ndjson'), 'utf8')
     writeFileSync(pathTo('left.ndjson.part'), fullExport.slice(0, fullExport.length / 2))
     expect(await runExport('left.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
     expect(readFileSync(pathTo('left.ndjson'), 'utf8')).toBe(fullExport)
@@ -158,7 +163,7 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('rejects an export that has no closing signature, but accepts it with a warning if --allow-unsealed is set', async () => {
-    const [header, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
+    const [header, ...rows] = readFileSync(pathTo('room-one.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)
     writeFileSync(pathTo('bare.ndjson'), `${header!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)
     const verifyArgs = ['verify', pathTo('bare.ndjson'), '--key', pathTo('key.vkey')]
@@ -182,8 +187,8 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('escapes control and bidirectional characters in its output', async () => {
-    const header = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').split('\n')[0]!
-    const rest = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').slice(header.length)
+    const header = readFileSync(pathTo('room-one.ndjson'), 'utf8').split('\n')[0]!
+    const rest = readFileSync(pathTo('room-one.ndjson'), 'utf8').slice(header.length)
     const unsafeName = '\u202e\u2066\u200f\u061c\u009b31m\u001b]0;x\u0007\u{e0041}'
     writeFileSync(pathTo('odd.ndjson'), `${header.replace('{"', `{${JSON.stringify(unsafeName)}:1,"`)}${rest}`)
     const { code, stdout, stderr } = await run(['verify', pathTo('odd.ndjson'), '--key', pathTo('key.vkey')])
