@@ -14,3 +14,12 @@ it("uses the plain revision as a room's ETag if its viewer statistics came from 
 it("adds a hash to a room's ETag if its viewer statistics came from a command response", () => {
   expect(roomEtag({ ...destroyedRoom, statistics, statisticsSource: 'command' })).toMatch(/^"1\.p[\da-f]{8}"$/)
 })
+
+it("changes a room's ETag whenever the viewer statistics from a command response change", () => {
+  const etags = [
+    roomEtag(destroyedRoom),
+    roomEtag({ ...destroyedRoom, statistics, statisticsSource: 'command' }),
+    roomEtag({ ...destroyedRoom, statistics: { totalViewers: 4 }, statisticsSource: 'command' }),
+  ]
+  expect(new Set(etags).size).toBe(3)
+})

@@ -5,12 +5,12 @@ const setUp = () => {
   let now = 0
   const breaker = createCircuitBreaker(() => now)
   const failTimes = (times: number) => Array.from({ length: times }, () => breaker.recordFailure())
-  return { breaker, miss: failTimes, pass: (ms: number): void => void (now += ms) }
+  return { breaker, failTimes, advanceClock: (ms: number): void => void (now += ms) }
 }
 
 describe('the circuit breaker', () => {
   it('stays closed below the failure threshold, and resets the failure count after a success', () => {
-    const { breaker, miss: failTimes } = setUp()
+    const { breaker, failTimes } = setUp()
     failTimes(breakerFailureThreshold - 1)
     breaker.recordSuccess()
     failTimes(breakerFailureThreshold - 1)
@@ -18,7 +18,7 @@ describe('the circuit breaker', () => {
   })
 
   it('opens at the failure threshold and allows a single probe request after the backoff delay', () => {
-    const { breaker, miss: failTimes, pass: advanceClock } = setUp()
+    const { breaker, failTimes, advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     expect([breaker.state(), breaker.retryAfterMs(), breaker.claimProbe()]).toEqual(['open', 1000, false])
     advanceClock(999)
@@ -30,7 +30,7 @@ describe('the circuit breaker', () => {
   })
 
   it('doubles the delay after each failed probe, up to five seconds, and resets it after a success', () => {
-    const { breaker, miss: failTimes, pass: advanceClock } = setUp()
+    const { breaker, failTimes, advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     const delays = [1, 2, 3, 4].map(() => {
       const delay = breaker.retryAfterMs()
@@ -46,7 +46,7 @@ describe('the circuit breaker', () => {
   })
 
   it('ignores failures of earlier calls while it is open or half-open', () => {
-    const { breaker, miss: failTimes, pass: advanceClock } = setUp()
+    const { breaker, failTimes, advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     advanceClock(600)
     failTimes(20)
