@@ -59,7 +59,7 @@ const formatJson = (states: readonly ProjectionStatus[]): string => {
   return `${JSON.stringify(items, undefined, 2)}\n`
 }
 
-const inUseHint = 'To check the projections through the running service, call GET /v1/projections. Otherwise, stop the service first.'
+const inUseHint = 'While the service is running, call GET /v1/projections instead. To use this command, stop the service.'
 
 /**
  * Opens the projections, runs `work`, and closes them. On EventStoreDB, this uses the projections that are already deployed. On SQLite,

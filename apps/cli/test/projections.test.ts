@@ -45,7 +45,7 @@ describe('room-ledger projections, when no store is available', () => {
     expect(existsSync(join(directory, 'data'))).toBe(false)
   })
 
-  it('rejects an empty file and leaves it empty', async () => {
+  it('rejects an empty database file without initializing it', async () => {
     writeFileSync(join(directory, 'empty.db'), '')
     const { code, stderr } = await run({ EVENT_STORE_URL: 'sqlite:empty.db' }, 'status')
     expect([code, stderr]).toEqual([1, expect.stringContaining('empty.db: the file is empty')])

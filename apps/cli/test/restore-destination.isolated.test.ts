@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { chooseReplacedDataDirectory } from '../src/backup/move-aside.js'
+import { chooseOldDataDestination } from '../src/backup/move-aside.js'
 
 // A test cannot mount volumes, so every directory whose name ends in `-volume` reports a device of its own.
 vi.mock('node:fs', async (importOriginal) => {
@@ -28,13 +28,13 @@ describe('choosing a directory for the data that a restore replaces, when DATA_D
   it('selects a directory next to the backup', () => {
     const { dataDir, backup } = createDirectories('backups-volume/monday')
 
-    expect(dirname(chooseReplacedDataDirectory(dataDir, backup, undefined))).toBe(dirname(backup))
+    expect(dirname(chooseOldDataDestination(dataDir, backup, undefined))).toBe(dirname(backup))
   })
 
   it("requires --move-to if the backup is also a volume, so that the data is not moved to the container's file system", () => {
     const { dataDir, backup } = createDirectories('backup-volume')
 
-    expect(() => chooseReplacedDataDirectory(dataDir, backup, undefined)).toThrow('--move-to')
-    expect(chooseReplacedDataDirectory(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
+    expect(() => chooseOldDataDestination(dataDir, backup, undefined)).toThrow('--move-to')
+    expect(chooseOldDataDestination(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
   })
 })

@@ -104,7 +104,7 @@ export const createRoomLedger = (
     load,
 
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
-    loadCurrent: loadCurrent,
+    loadCurrent,
 
     /** Changes whenever cached events may be outdated, for example after a backup was restored on the server. */
     cacheEpoch: (): unknown => options.cacheEpoch?.(),

@@ -15,7 +15,7 @@ interface DispatcherOptions {
   readonly connectTimeoutMs?: number
   /** The certificate authorities to trust when connecting to the target server. Defaults to Node's built-in list. */
   readonly ca?: Buffer | undefined
-  /** Opens direct connections in place of undici's default connector. */
+  /** The connector for requests that bypass the proxy. Defaults to undici's connector. */
   readonly connectDirectly?: buildConnector.connector
   /** Called before opening each tunnel through the proxy. If the promise rejects, the connection fails with that error. */
   readonly beforeTunnel?: ((hostname: string) => Promise<void>) | undefined

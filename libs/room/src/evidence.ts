@@ -220,9 +220,9 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
 }
 
 /**
- * True if a later change could have overwritten the value that the operation requested, so the operation may have succeeded despite a
- * mismatch. For example, the operation renamed the room to "A", a later command renamed it to "B", and the room is now named "B".
- * Destroying or re-creating the room also counts as a later change.
+ * True if a later change may have overwritten the value that the operation requested. In that case, a different current value does not
+ * prove that the operation failed. For example, the operation renamed the room to "A", and a later command renamed it to "B". Destroying
+ * or re-creating the room also counts as a later change.
  *
  * Returns false if `hasUnexplainedPreviousValue` shows that the operation did not take effect.
  * @param laterCommands The commands that were requested after the operation and were not rejected.

@@ -26,7 +26,7 @@ import {
   getFactSortKey,
   getReportedInfo,
   isDestroyEventFromReconciliation,
-  isSecondPrecisionCreateEvent,
+  isCreateEventWithoutMilliseconds,
   buildRoomTimeline,
   createNextTimelineEntry,
   summarizeFact,
@@ -196,7 +196,7 @@ export const tryAppendToTimeline = (
   const summary = summarizeFact(fact)
   const { type, occurredAt } = summary
   const newest = facts.at(-1)
-  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreateEvent(summary))) {
+  if (newest && (newest.metadata.occurredAt >= occurredAt || isCreateEventWithoutMilliseconds(summary))) {
     return undefined
   }
   if (life?.destroyedAt && provesRoomWasRecreated(summary, life.destroyedAt)) {
@@ -207,7 +207,7 @@ export const tryAppendToTimeline = (
     // Rebuild the timeline if a `RoomCreated` event in the same second has a timestamp without milliseconds. That event may belong after
     // this `RoomDestroyed` event. The search stops at the first event from an earlier second.
     const second = occurredAt.slice(0, 19)
-    const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreateEvent(summarizeFact(known)))
+    const last = facts.findLast((known) => known.metadata.occurredAt < second || isCreateEventWithoutMilliseconds(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
       return undefined
     }

@@ -195,7 +195,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     reorderTiedOwnerChanges(sorted, index, owner, lifecycle)
     const next = sorted[index]!
     const { type, occurredAt } = next.summary
-    if (isSecondPrecisionCreateEvent(next.summary) && mustDefer(index, next)) {
+    if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
       deferredCreates.push(next)
       continue
     }
@@ -218,7 +218,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
  * True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
  * which is rare for a timestamp with millisecond precision.
  */
-export const isSecondPrecisionCreateEvent = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
+export const isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
 /** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
@@ -245,7 +245,7 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
       return true
     }
     // The room was created again, so any later `RoomDestroyed` event belongs to the new room.
-    if (summary.type === 'RoomCreated' && !isSecondPrecisionCreateEvent(summary)) {
+    if (summary.type === 'RoomCreated' && !isCreateEventWithoutMilliseconds(summary)) {
       return false
     }
   }
@@ -285,7 +285,7 @@ const reorderTiedOwnerChanges = <T>(
 const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
   // Skip a `RoomCreated` event that will be moved after `RoomDestroyed`, because it belongs to the next broadcast.
   const isDeferred = (index: number, { summary }: Entry<T>): boolean =>
-    isOpen && isSecondPrecisionCreateEvent(summary) && isDestroyedWithinSecond(sorted, index, summary)
+    isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary)
   const nextIndex = sorted.findIndex(
     (entry, index) =>
       index >= start &&

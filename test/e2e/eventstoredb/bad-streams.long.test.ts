@@ -83,7 +83,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     },
   )
 
-  it('skips events that other programs wrote to audited non-room streams, and still produces valid exports', async () => {
+  it("still produces valid exports when another program writes to the ledger's internal streams", async () => {
     await server.admin.appendToStream('auditAccess', jsonEvent({ type: 'AuditAccessed', data: {} }))
     await server.admin.appendToStream('callbackQuarantine-x', jsonEvent({ type: 'CallbackQuarantined', data: {} }))
     await server.get('/v1/audit/access-log?by=all')

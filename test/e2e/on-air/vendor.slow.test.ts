@@ -32,7 +32,7 @@ describe('on-air recording', () => {
   })
   afterAll(() => world.close())
 
-  it("records a missed seat change once, dates it after the previous reconciliation check, and keeps the room's ETag", async () => {
+  it("records a missed seat change once, as occurring after the previous reconciliation check, without changing the room's ETag", async () => {
     await startBroadcast('checked')
     const beforeLastCheck = new Date().toISOString()
     const { body, headers } = await steps.reconcile('checked').expect(200)

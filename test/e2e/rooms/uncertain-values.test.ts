@@ -206,7 +206,7 @@ describe('the ledger, when a value is uncertain', () => {
     expect(findLastEntry('RoomUpdated')).not.toHaveProperty('reason')
   })
 
-  it('explains in the printable report and the export that the owner is unknown for a period after a lost callback', async () => {
+  it('marks the owner as unknown in the printable report and the export after a callback is lost', async () => {
     const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
     const unknownPeriod = `unknown between ${at(0)} and ${at(10)}`
     expect(report.text).toContain(`Life 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)

@@ -29,7 +29,7 @@ const isVolume = (directory: string): boolean => statSync(directory).dev !== sta
  * @param requested the value of `--move-to`
  * @throws UserError
  */
-export const chooseReplacedDataDirectory = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
+export const chooseOldDataDestination = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
   const dataPath = realpathSync(dataDir)
   const isNextToBackup = isVolume(dataPath) || checkDirectoryWritable(dirname(dataPath)) !== undefined
   if (requested === undefined && isNextToBackup && isVolume(backupDirectory)) {

@@ -9,7 +9,7 @@ import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { formatCount, print, UserError } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
 import { getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
-import { chooseReplacedDataDirectory, moveDataAside } from './move-aside.js'
+import { chooseOldDataDestination, moveDataAside } from './move-aside.js'
 import { recordRestore } from './record-restore.js'
 import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
@@ -56,7 +56,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
 
   // Print the lost erasures now. If a later step is interrupted, a second run cannot list them, because the old ledger has been moved away.
   print(`${lostErasures}\n`)
-  const movedTo = moveDataAside(settings, ledgerFile, () => chooseReplacedDataDirectory(settings.dataDir, directory, moveTo), isKeyReplaced)
+  const movedTo = moveDataAside(settings, ledgerFile, () => chooseOldDataDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(
       `Moved the existing data to ${movedTo}\nFuture erasures will not remove data from that directory. Delete it when you no longer need it.\n`,

@@ -57,7 +57,8 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
   }
 }
 
-const concurrentWriteMessage = 'A second comparison found no difference, so one of the stores was still being written to.'
+const concurrentWriteMessage =
+  'The stores differed at first, but matched when compared again. Another program was probably writing to one of them.'
 
 /**
  * Counts the source's events and checks that the target database can store each of them unchanged. Runs before anything is written.

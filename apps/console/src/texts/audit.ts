@@ -207,7 +207,7 @@ export const auditTexts = {
     'owner-gap': {
       title: ['Gap in the owner trail', '房主记录有缺口'],
       detail: [
-        'An owner change names a previous owner who was never reported as taking over the room.',
+        'The owner changed, but no earlier event shows the previous owner taking over the room.',
         '服务商提到了一位此前从未上报的前任房主。',
       ],
     },

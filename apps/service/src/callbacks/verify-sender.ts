@@ -35,7 +35,7 @@ const problemsByRefusal: Readonly<Record<Exclude<CallbackVerificationFailure['re
   'sign-stale': { type: 'unauthorized', detail: 'RequestTime differs from the server time by more than 60 seconds. Check both clocks.' },
   'sign-old': {
     type: 'unauthorized',
-    detail: "This Sign value was first received more than 60 seconds ago. The sender's clock is ahead.",
+    detail: "This Sign value was first received more than 60 seconds ago. Either the request was replayed or the sender's clock is ahead.",
   },
   'sign-wrong': { type: 'unauthorized', detail: 'Sign does not match any callback token.' },
 }

@@ -38,4 +38,8 @@ export const validateRoomId = (roomId: string): string | undefined => {
 }
 
 export const RoomIdParam = (): ParameterDecorator =>
-  PathParameter('roomId', 'Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room.', validateRoomId)
+  PathParameter(
+    'roomId',
+    'Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym.',
+    validateRoomId,
+  )

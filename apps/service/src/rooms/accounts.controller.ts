@@ -18,7 +18,7 @@ export class AccountsController {
   @ApiOperation({
     summary: 'List the rooms that an account owns or has owned',
     description:
-      'Items are sorted by `since`, newest first. With `at`, only the rooms owned at that time are returned. With `at` or `knownAt`, items are sorted by room ID, and a page may be short or empty. Keep reading until `nextCursor` is null.',
+      'Set `at` to get only the rooms that the account owned at that time. By default, items are sorted by `since`, newest first. If you set `at` or `knownAt`, they are sorted by room ID instead, and a page may be short or empty. Keep reading until `nextCursor` is null.',
   })
   async listOwnerships(@Param('account') account: string, @Query() options: PointInTimePageDto): Promise<Page<OwnershipAsOf> & IndexLag> {
     return unwrapOrThrow(await this.queryBus.execute(new ListOwnershipsQuery(account, options)))

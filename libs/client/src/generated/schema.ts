@@ -189,7 +189,7 @@ export interface paths {
     }
     /**
      * List the rooms that an account owns or has owned
-     * @description Items are sorted by `since`, newest first. With `at`, only the rooms owned at that time are returned. With `at` or `knownAt`, items are sorted by room ID, and a page may be short or empty. Keep reading until `nextCursor` is null.
+     * @description Set `at` to get only the rooms that the account owned at that time. By default, items are sorted by `since`, newest first. If you set `at` or `knownAt`, they are sorted by room ID instead, and a page may be short or empty. Keep reading until `nextCursor` is null.
      */
     get: operations['listOwnerships']
     put?: never
@@ -1468,7 +1468,7 @@ export interface components {
       decision: 'accept' | 'discard'
       /**
        * Format: date-time
-       * @description Identifies the hold by its `hold.since` value from `GET /v1/drift`. The request is rejected if that hold is no longer current. If omitted, the current hold is used. Unix milliseconds are also accepted.
+       * @description The `hold.since` value from `GET /v1/drift`. It identifies the list of missing rooms that you reviewed. The request is rejected if that list is no longer current. By default, the decision applies to the current list. Unix milliseconds are also accepted.
        */
       since?: string
     }
@@ -4317,7 +4317,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4403,7 +4403,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4516,7 +4516,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4654,7 +4654,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4798,7 +4798,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4882,7 +4882,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -4962,7 +4962,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -5375,7 +5375,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -7573,7 +7573,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
         roomId: string
       }
       cookie?: never
@@ -7949,7 +7949,7 @@ export interface operations {
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
-        /** @description Export only the events that an erasure of this account would change, assuming the default `mentions` option. Use this filter to respond to a data access request. */
+        /** @description Export only the events that contain personal data of this account, for example to respond to a data access request. These are the events that erasing the account would change by default. */
         subject?: string
         /** @description Export only events that occurred at or after this time. Unix milliseconds are also accepted. */
         from?: string
@@ -7961,7 +7961,7 @@ export interface operations {
         bom?: boolean
         /** @description The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed. */
         size?: number
-        /** @description The size of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only. */
+        /** @description The `size` (number of events) of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only. */
         consistentWith?: number
         /** @description Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`. */
         after?: string

@@ -59,7 +59,8 @@ const identifyStoredCallback = (command: string, { body, receivedAt }: CallbackE
 const identifyCallback = (parsed: ParsedCallback): readonly CallbackIdentity[] => {
   if (parsed.kind === 'fact') {
     const { fact, claimedAt, occurredAt, callback } = parsed.fact
-    // Even a valid callback is quarantined if the room's stream is deleted or protected, or if an earlier release could not parse it.
+    // A valid callback can be in quarantine too. Either the room's stream was deleted or restricted by an ACL, or the release that received
+    // the callback could not parse it.
     return [
       { command: fact.type, time: claimedAt ?? occurredAt, roomId: fact.data.roomId },
       identifyStoredCallback(callback.command, callback),

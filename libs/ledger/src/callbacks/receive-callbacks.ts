@@ -21,8 +21,8 @@ import type { CallbackReceipt, ImportReceipt } from './receipt.js'
 import { retryIfDenied } from './retry-if-denied.js'
 
 /**
- * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). A
- * before-hook without an `occurrence` value is never deduplicated.
+ * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). Their
+ * `occurrence` field tells a repeated delivery from a new callback with the same content. Without it, every delivery is recorded.
  */
 export type IncomingCallback = RawCallback & BeforeHookDetails
 

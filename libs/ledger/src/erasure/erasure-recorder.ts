@@ -51,9 +51,8 @@ export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly st
   (metadata['remains'] as readonly string[] | undefined) ?? []
 
 /**
- * Writes `SubjectErased` events that list the hashes of redacted events. These records prove that the changes came from an erasure, and
- * they notify feed consumers.
- * @param roomRecordType The event type to use for records in room streams. The feed delivers a record only if its type is `SubjectErased`.
+ * Appends events that list the hashes of the redacted events, to prove that the changes came from an erasure.
+ * @param roomRecordType The event type to write to room streams. Feed consumers are notified only if it is `SubjectErased`.
  */
 export const createErasureRecorder = (
   store: EventStore,

@@ -349,8 +349,8 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
       return { rooms: plan.rooms, events: plan.events, mentions, ...(blockers.length > 0 && { blockers }) }
     },
     /**
-     * Erases an account, and resolves once no API response contains it. The disk is compacted later. Repeating a failed request continues
-     * the same erasure.
+     * Erases an account. Resolves when the account ID no longer appears in API responses. Compaction removes the old data from the disk
+     * later. Repeating a failed request continues the same erasure.
      * @throws StoreUnavailableError if the store failed. If the erasure had already started, it continues in the background.
      */
     erase: async (request: ErasureRequest): Promise<ErasureResult> => {

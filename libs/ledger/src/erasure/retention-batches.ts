@@ -124,7 +124,7 @@ export class RetentionBatchRunner {
     this.#unfinishedBatchId = undefined
   }
 
-  /** Removes the old content of the emptied events from the disk. */
+  /** Compacts the store and the read models, so that the data that retention removed no longer remains on disk. */
   async compact(): Promise<void> {
     if (this.#needsCompaction) {
       await Promise.all([this.#deps.store.compact?.(), ...this.#deps.derivedFiles.map((file) => file.compact())])

@@ -75,9 +75,8 @@ export const createRetentionService = (deps: RetentionDeps) => {
   }
 
   /**
-   * Reads a room's seat and presence events. A batch must remove them before it removes the events in the room's main stream, so that the
-   * next run can still find the room after a crash. If the stream looks empty, the log is not searched for deleted events, because most
-   * rooms have no such events.
+   * Reads a room's seat and presence events. Most rooms have none, so an empty stream is trusted, without the slow search of the log for
+   * events that were deleted on the server.
    */
   const readOnAirEvents = async (roomId: string): Promise<readonly RecordedEvent[]> => {
     const stream = toOnAirStreamName(roomId)
@@ -96,6 +95,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
         // The events move to a stream with a random name, because the room ID may identify a person.
         const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
         const roomEvents = await readIfExpired(roomId, before)
+        // Remove the seat and presence events first. After a crash, the next run finds the room only if its main stream is still there.
         for (const event of roomEvents.length > 0 ? await readOnAirEvents(roomId) : []) {
           expiredEvents.push({ event, stream: stream + expiredOnAirStreamSuffix })
         }
@@ -115,6 +115,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
       if (!expiredLives) {
         continue
       }
+      // As in `emptyRooms`, the seat and presence events must be removed first.
       for (const event of await readOnAirEvents(parseRoomStreamName(stream))) {
         const { occurredAt } = event.metadata
         if (typeof occurredAt === 'string' && occurredAt < expiredLives.nextLifeStart && occurredAt < before) {

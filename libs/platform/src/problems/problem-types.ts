@@ -88,7 +88,7 @@ export const problemTypes = {
   'nothing-to-acknowledge': define(
     409,
     'No restore to acknowledge',
-    'The log is consistent with all known checkpoints, or the loss was already acknowledged. See `GET /v1/audit/restores`.',
+    'There is no restore to acknowledge. Either no events are missing, or an administrator has already acknowledged them. See `GET /v1/audit/restores`.',
   ),
   'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),

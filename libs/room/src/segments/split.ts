@@ -1,6 +1,6 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
 import { hasExactChangeTime } from '../as-of.js'
-import { isSecondPrecisionCreateEvent, maxVendorClockLeadMs } from '../timeline.js'
+import { isCreateEventWithoutMilliseconds, maxVendorClockLeadMs } from '../timeline.js'
 import {
   createNextSnapshot,
   createSegment,
@@ -57,7 +57,7 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
   // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
   // after a `RoomDestroyed` event in the same second.
   const unsafeSeconds = new Set(
-    placed.filter(({ summary }) => isSecondPrecisionCreateEvent(summary)).map(({ summary }) => getSecond(summary.occurredAt)),
+    placed.filter(({ summary }) => isCreateEventWithoutMilliseconds(summary)).map(({ summary }) => getSecond(summary.occurredAt)),
   )
   /** Whether the room is known to be open. False does not mean closed: a later fact may show that a destroyed room was re-created. */
   let isKnownOpen = lifecycle.isOpen

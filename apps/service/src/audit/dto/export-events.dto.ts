@@ -33,7 +33,7 @@ export class ExportEventsDto {
 
   @OptionalString(
     1024,
-    'Export only the events that an erasure of this account would change, assuming the default `mentions` option. Use this filter to respond to a data access request.',
+    'Export only the events that contain personal data of this account, for example to respond to a data access request. These are the events that erasing the account would change by default.',
   )
   subject?: string
 
@@ -59,7 +59,7 @@ export class ExportEventsDto {
   @QueryInteger(
     0,
     Number.MAX_SAFE_INTEGER,
-    'The size of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only.',
+    'The `size` (number of events) of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only.',
   )
   consistentWith?: number
 

@@ -87,7 +87,7 @@ const problems: {
   }),
   'room-not-known-at': ({ roomId, standpoint: { at, knownAt } }) => ({
     type: 'room-not-known-at',
-    detail: `The ledger has no fact about room ${JSON.stringify(roomId)} that ${describeTimes(at, knownAt)}.`,
+    detail: `The ledger has no event for room ${JSON.stringify(roomId)} that ${describeTimes(at, knownAt)}.`,
   }),
   'unknown-operation': ({ operationId }) => ({
     type: 'not-found',
@@ -95,7 +95,7 @@ const problems: {
   }),
   'no-anomaly': ({ eventId }) => ({
     type: 'not-found',
-    detail: `No anomaly was found for event ${JSON.stringify(eventId)}. Identify an anomaly by the last of its \`eventIds\`.`,
+    detail: `No anomaly was found for event ${JSON.stringify(eventId)}. To identify an anomaly, use the last ID in its \`eventIds\` array.`,
   }),
   'bad-cursor': () => invalidField('cursor', 'is not valid for this list'),
   'bad-position': () => invalidField('minPosition', 'is not a position in this ledger'),
@@ -108,20 +108,23 @@ const problems: {
   'nothing-to-change': () => invalidField('body', 'must contain at least one field to change', 'Include at least one field to change.'),
   'idempotency-key-reused': () => ({
     type: 'idempotency-key-reused',
-    detail: 'This Idempotency-Key was already used for a different request, or on behalf of a different person.',
+    detail: 'This Idempotency-Key was already used for a different request, or on behalf of a different person. Use a new key.',
     errors: { 'Idempotency-Key': ['was already used for a different request'] },
   }),
   'not-in-quarantine': ({ eventId }) => ({ type: 'not-found', detail: `Callback ${JSON.stringify(eventId)} is not in quarantine.` }),
   'still-not-recognised': ({ why }) => ({ type: 'still-not-recognised', detail: `The callback is still not recognized: ${why}.` }),
   'precondition-failed': ({ revision }) => ({
     type: 'precondition-failed',
-    detail: revision < 0 ? 'The room was not found in the ledger.' : `The room is at revision ${revision}.`,
+    detail:
+      revision < 0
+        ? 'The room was not found in the ledger.'
+        : `The room is at revision ${revision}, which does not match If-Match. Fetch the room again, then retry.`,
     ...(revision >= 0 && { headers: { ETag: `"${revision}"` } }),
   }),
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),
   'account-in-use': ({ roomIds }) => ({
     type: 'account-in-use',
-    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}.`,
+    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}. Transfer or destroy those rooms first.`,
     errors: { account: roomIds.slice(0, maxListedRooms).map((roomId) => `is in use in room ${roomId}`) },
   }),
   'admin-account': () => ({
@@ -135,8 +138,8 @@ const problems: {
     type: 'drift-not-held',
     detail:
       state === 'held'
-        ? 'The request refers to an earlier hold of the drift scan. Since then, the set of missing rooms has changed. See GET /v1/drift.'
-        : `The state of the drift scan is ${state}, so there is nothing to ${decision}.`,
+        ? 'The list of missing rooms has changed since you reviewed it. Review it again with GET /v1/drift.'
+        : `There is nothing to ${decision}, because the drift scan is not waiting for a decision (current state: ${state}).`,
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
     type: 'not-found',
@@ -155,7 +158,7 @@ const problems: {
   'too-many-consumers': ({ ofOne }) => ({
     type: 'too-many-consumers',
     detail: ofOne
-      ? `Too many consumers for this credential (limit: ${maxConsumersPerOwner}).`
+      ? `Too many consumers for this credential (limit: ${maxConsumersPerOwner}). Delete consumers that you no longer use.`
       : `Too many consumers (limit: ${maxConsumers}).`,
     retryAfter: 60,
   }),

@@ -14,7 +14,7 @@ export class ResolveMassDeletionHoldDto {
   decision: MassDeletionDecision
 
   @OptionalTime(
-    'Identifies the hold by its `hold.since` value from `GET /v1/drift`. The request is rejected if that hold is no longer current. If omitted, the current hold is used.',
+    'The `hold.since` value from `GET /v1/drift`. It identifies the list of missing rooms that you reviewed. The request is rejected if that list is no longer current. By default, the decision applies to the current list.',
   )
   since?: string
 }

@@ -16,8 +16,8 @@ export interface IndexedOperation {
 }
 
 /**
- * The maximum time by which a `RoomCreated` event can take effect after its timestamp, if that timestamp has no milliseconds. For example,
- * a creation dated 10:00:00 may follow a destruction at 10:00:00.700.
+ * Some `RoomCreated` timestamps have no milliseconds, so the room may have been created up to a second later than the timestamp says. For
+ * example, a creation dated 10:00:00 may follow a destruction at 10:00:00.700.
  */
 const maxCreateDelayMs = 1_000
 
