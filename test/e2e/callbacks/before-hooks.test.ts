@@ -1,7 +1,7 @@
 import { request as httpRequest } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { startReceiver } from '../../support/receiver.js'
 import type { StoredEvent } from '../../support/test-store.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -32,7 +32,10 @@ const waitForStored = (world: World, marker: string, count: number): Promise<Sto
   )
 const countRequests = ({ deliveries }: Backend, marker: string): number => deliveries.filter(({ body }) => body.includes(marker)).length
 
-/** Extends the relay's timeout of 1.9 s to a minute until the result is disposed. A busy machine can take longer than 1.9 s. */
+/**
+ * Extends the relay's timeout to a minute until the result is disposed, because a busy machine can take longer than 1.9 s. Only a timeout
+ * of exactly 1.9 s is extended, so the tests still fail if the relay gives up sooner.
+ */
 const extendRelayTimeout = (): Disposable => {
   const realSetTimeout = setTimeout
   return vi
@@ -45,6 +48,7 @@ describe('a service that forwards before-hooks to a backend', () => {
   let firstBackend: Backend
   let secondBackend: Backend
   let respond: Respond
+  let extendedTimeout: Disposable
   beforeAll(async () => {
     firstBackend = await startReceiver((...request) => respond(...request))
     secondBackend = await startReceiver(({ body }) => (body.includes('CallbackBefore') ? 500 : 204))
@@ -52,7 +56,9 @@ describe('a service that forwards before-hooks to a backend', () => {
   })
   beforeEach(() => {
     respond = () => ({ status: 200, body: decline })
+    extendedTimeout = extendRelayTimeout()
   })
+  afterEach(() => extendedTimeout[Symbol.dispose]())
   afterAll(async () => {
     await world.close()
     await firstBackend.close()
@@ -80,6 +86,7 @@ describe('a service that forwards before-hooks to a backend', () => {
   })
 
   it('responds with 504 when the target does not respond in time', async () => {
+    extendedTimeout[Symbol.dispose]()
     respond = () => new Promise(() => undefined)
     const { body, text } = await world.callback(buildGiftCallback('hanging')).expect(504)
     expect(body.type).toBe('/problems/forward-target-timeout')
@@ -101,7 +108,6 @@ describe('a service that forwards before-hooks to a backend', () => {
   })
 
   it('sends concurrent hooks without queueing them behind each other', async () => {
-    using _ = extendRelayTimeout()
     const count = 50
     const allArrived = Promise.withResolvers<void>()
     respond = async () => {
