@@ -104,6 +104,7 @@ export default defineConfig({
       provider: 'v8',
       include: ['libs/*/src/**/*.ts'],
       reporter: ['text-summary', ['text', { file: 'coverage.txt' }]],
+      reportOnFailure: true,
       thresholds: { lines: 90 },
     },
   },
