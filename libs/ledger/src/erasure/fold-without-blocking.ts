@@ -1,4 +1,4 @@
-import { forEachWithoutBlocking, mapWithoutBlocking } from '#async'
+import { forEachWithoutBlocking } from '#async'
 import { isRoomNotFound } from '#live-engine'
 import {
   createFirstSnapshot,
@@ -23,8 +23,8 @@ export const foldRoomWithoutBlocking = async (stored: readonly RecordedEvent[]):
   const facts: RecordedFact[] = []
   let operations: RoomState['operations'] = []
   let emptied: RoomState['emptied']
-  const events = await mapWithoutBlocking(stored, (event) => readRoomEvents([event], isRoomNotFound)[0]!)
-  await forEachWithoutBlocking(events, (event) => {
+  await forEachWithoutBlocking(stored, (storedEvent) => {
+    const event = readRoomEvents([storedEvent], isRoomNotFound)[0]!
     operations = evolveOperations(operations, event)
     emptied = evolveEmptiedLives(emptied, [event])
     if (isFact(event)) {

@@ -9,7 +9,10 @@ interface Disturbance {
   readonly delay: number
 }
 
-/** Records a fact later than before, or a second time under another ID, as earlier releases did with a reformatted retry. */
+/**
+ * Makes one fact arrive late by moving it toward the end of the stream, or duplicates it under another ID. Stored ledgers can contain such
+ * duplicates if the vendor retried a callback with different JSON formatting.
+ */
 const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturbance, number: number): readonly RoomEvent[] => {
   const index = place % events.length
   const fact = events[index]
@@ -21,7 +24,7 @@ const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturban
   if (kind === 'late') {
     return events.toSpliced(target, 0, { ...fact, metadata: { ...fact.metadata, recordedAt } }).toSpliced(index, 1)
   }
-  // Only callbacks were stored twice. A `RoomObserved` event comes from a reconciliation check, which the vendor cannot retry.
+  // Only a callback can be duplicated. A `RoomObserved` event comes from a reconciliation check, which the vendor cannot retry.
   if (fact.type === 'RoomObserved') {
     return events
   }
@@ -29,7 +32,7 @@ const disturb = (events: readonly RoomEvent[], { kind, place, delay }: Disturban
   return events.toSpliced(target, 0, { ...fact, id: `${fact.id}-copy-${number}`, metadata })
 }
 
-/** Generates rooms with late and duplicate facts. Removing creates and destroys makes some lives long. */
+/** Generates rooms with late and duplicate facts. Some rooms omit most create and destroy events, so that their broadcasts are long. */
 export const arbitraryDisturbedRooms = fc
   .record({
     events: arbitraryLongRooms,

@@ -51,7 +51,7 @@ export class SegmentBuilder {
     }
   }
 
-  /** Adds any number of events, in any order, without blocking the event loop. */
+  /** Adds a long list of events without blocking the event loop. The list may be unsorted, but no event may be older than `start`. */
   async addInBatches(events: readonly RoomEvent[]): Promise<void> {
     const sorted = events.toSorted(compareByEventTime)
     for (let offset = 0; offset < sorted.length; offset += eventsPerBatch) {
