@@ -47,7 +47,7 @@ module.exports = {
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),
     {
-      name: 'live-engine-knows-only-types-of-room',
+      name: 'live-engine-imports-only-types-of-room',
       severity: 'error',
       from: { path: lib('live-engine'), pathNot: '/sdk/' },
       to: { path: lib('room'), dependencyTypesNot: ['type-only'] },
@@ -60,13 +60,13 @@ module.exports = {
       to: { path: '^libs/(index|store/src/projections)/', dependencyTypesNot: ['type-only'] },
     },
     {
-      name: 'eventstoredb-knows-only-types-of-projections',
+      name: 'eventstoredb-imports-only-types-of-projections',
       comment: 'See ADR 006. The server runs the projections, so the adapter must not load the embedded engine.',
       severity: 'error',
       from: { path: '^libs/store/src/eventstoredb/' },
       to: { path: '^libs/store/src/projections/', dependencyTypesNot: ['type-only'] },
     },
-    { name: 'libs-know-no-nest', severity: 'error', from: { path: '^libs/(?!platform/)' }, to: { path: 'node_modules/@nestjs' } },
+    { name: 'libs-do-not-import-nest', severity: 'error', from: { path: '^libs/(?!platform/)' }, to: { path: 'node_modules/@nestjs' } },
     {
       name: 'apps-import-libs-through-index',
       severity: 'error',
@@ -80,13 +80,13 @@ module.exports = {
       to: { path: '^libs/live-engine/src/wire/' },
     },
     {
-      name: 'sandbox-knows-only-the-wire',
+      name: 'sandbox-imports-only-the-wire-format',
       severity: 'error',
       from: { path: '^apps/sandbox/src/' },
       to: { path: '^libs/', pathNot: '^libs/(live-engine/src/wire|formats/src)/index\\.ts$' },
     },
     {
-      name: 'console-knows-only-what-runs-in-a-browser',
+      name: 'console-imports-only-browser-code',
       severity: 'error',
       from: { path: '^apps/console/src/' },
       to: { path: '^libs/', pathNot: '^libs/((room|formats|client)/src/index|audit/src/(crypto|verify|export/verify)/index)\\.ts$' },

@@ -296,7 +296,7 @@ configs:
 
 secrets:
   # The hashes of the API key secrets. The secret of the key in this repository is public.
-  api-keys: { file: '${ROOM_LEDGER_API_KEYS:-deploy/trying/api-keys.json}' }
+  api-keys: { file: '${ROOM_LEDGER_API_KEYS:-deploy/demo/api-keys.json}' }
 
 volumes:
   # Back up the ledger and its signing key. Everything else can be rebuilt.

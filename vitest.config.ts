@@ -17,59 +17,39 @@ const eventStoreDb = {
 }
 const sqlite = { env: { TEST_ENGINE: 'sqlite' } }
 
-/** Matches the test files with a suffix. Suffixes combine: `a.isolated.slow.test.ts` has two. CONTRIBUTING.md lists them. */
+/** Matches the test files with a suffix. Suffixes combine: `a.isolated.ci.test.ts` has two. CONTRIBUTING.md lists them. */
 const withSuffix = (suffix: string): string[] => [`{apps,libs,test}/**/*.${suffix}.{test,*.test}.ts`]
 
-/** Tests that take more than a few seconds, or start a browser or other programs. CI runs them after `npm test`. */
-const slowTests = [...withSuffix('slow'), 'test/{browser,deploy,e2e/documented}/**/*.test.ts', 'test/chaos/*.test.ts']
-const longTests = withSuffix('long')
-const loadTests = withSuffix('load')
-const packageTests = withSuffix('package')
-/** `npm test` runs these on both stores. */
-const smokeTests = withSuffix('smoke')
+const allTests = ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts']
+/** Tests that take more than a few seconds, or start a browser or other programs. */
+const ciTests = [...withSuffix('ci'), 'test/{browser,deploy,e2e/documented}/**/*.test.ts', 'test/chaos/*.test.ts']
+/** Tests that take too long for every push. `npm run test:all` runs the load tests last, without coverage. */
+const releaseTests = [...withSuffix('release'), ...withSuffix('load')]
 
+/** The main flow, which the default tier runs on both stores. */
+const mainFlowTest = 'test/e2e/rooms/room-lifecycle.test.ts'
 /** Tests whose result can depend on the store. The rest (HTTP, the vendor, processes, files) run on SQLite only. */
-const bothStoresTests = ['test/e2e/{audit,callbacks,commands,feed,operating,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
+const bothStoresTests = ['test/e2e/{admin,audit,callbacks,commands,feed,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
 const eventStoreDbChaosTests = ['test/chaos/eventstoredb/*.test.ts']
-/** With a real server, these tests move from the SQLite projects, where they start the double, to the serialized project. */
+/** With a real server, these tests move from the SQLite projects, where they start the double, to a serialized project. */
 const realServerTests = real ? ['test/e2e/eventstoredb/*.test.ts'] : []
+const notOnSqlite = [...eventStoreDbChaosTests, ...realServerTests]
 /** An isolated test counts everything in its store or injects faults, so it cannot use the shared real server. */
 const notOnRealServer = real ? withSuffix('isolated') : []
 
-const buildConsole = { globalSetup: 'test/browser/build-console.ts' }
-
-/**
- * `npm test` skips the projects whose names begin with "more", and `npm run test:all` runs all of them.
- * Keep the list short, because each project starts its own processes and loads the framework again.
- */
+/** The three tiers: default (`npm test`), CI (`.ci/run`), and release (`npm run test:all`). Two also run files on EventStoreDB. */
 const projects = [
+  { name: 'default', include: allTests, exclude: [...ciTests, ...releaseTests, ...notOnSqlite], ...sqlite },
+  { name: 'default:eventstoredb', include: [mainFlowTest, ...realServerTests], exclude: notOnRealServer, ...eventStoreDb },
+  { name: 'ci', include: ciTests, exclude: [...releaseTests, ...notOnSqlite], ...sqlite },
+  { name: 'release', include: releaseTests, exclude: notOnSqlite, ...sqlite },
   {
-    name: 'main',
-    include: ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts'],
-    exclude: [...slowTests, ...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests],
-    ...buildConsole,
-    ...sqlite,
-  },
-  { name: 'service on EventStoreDB', include: [...smokeTests, ...realServerTests], exclude: notOnRealServer, ...eventStoreDb },
-  {
-    name: 'more: at each push',
-    include: slowTests,
-    exclude: [...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests],
-    ...buildConsole,
-    ...sqlite,
-  },
-  { name: 'more: long', include: longTests, ...buildConsole, ...sqlite },
-  { name: 'more: sieges and floods', include: loadTests, ...sqlite },
-  { name: 'more: installed from a tarball', include: packageTests, ...buildConsole, ...sqlite },
-  // npm downloads everything that builds the package, which takes about 90 seconds.
-  { name: 'more: installed from a git address', include: packageTests, env: { INSTALL_FROM: 'git' } },
-  {
-    name: 'more: service on EventStoreDB',
+    name: 'release:eventstoredb',
     include: [...bothStoresTests, ...eventStoreDbChaosTests],
-    exclude: [...smokeTests, ...notOnRealServer],
+    exclude: [mainFlowTest, ...notOnRealServer],
     ...eventStoreDb,
   },
-].map((test) => ({ extends: true as const, test }))
+].map((test) => ({ extends: true as const, test: { ...test, globalSetup: 'test/browser/build-console.ts' } }))
 
 /** Test files that start services, programs, or servers. */
 const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//

@@ -16,7 +16,7 @@ const listPages = (directory: string) =>
 
 /** Maps the paths of pages in earlier releases to their replacements, so that old links keep working. */
 const redirects = {
-  'adr/003-projection-output-in-its-own-file': 'adr/003-projections-run-when-they-are-read',
+  'adr/003-projection-output-in-its-own-file': 'adr/003-on-demand-projections',
   'adr/012-exports-that-name-their-wounds': 'adr/012-sealed-exports',
   'explanation/scale': 'reference/performance',
   'how-to/adopt-existing-rooms': 'how-to/complete-the-record',

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createBench } from './bench.js'
 import type { Measurement } from './measurement.js'
-import { optInBenchmarks, benchmarks } from './parts/index.js'
+import { optInBenchmarks, benchmarks } from './scenarios/index.js'
 import { formatTable } from './table.js'
 
 const { values: options, positionals } = parseArgs({

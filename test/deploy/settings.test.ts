@@ -107,7 +107,7 @@ it('the demo API key has every scope and is labeled as a demo key in the guide',
   const guide = readFileSync(join(root, 'docs/how-to/run-on-eventstoredb.md'), 'utf8')
   const secret = 'trying-only-never-in-production'
   expect(guide).toContain(secret)
-  const keys = JSON.parse(readFileSync(join(root, 'deploy/trying/api-keys.json'), 'utf8')) as { sha256: string; scopes: string[] }[]
+  const keys = JSON.parse(readFileSync(join(root, 'deploy/demo/api-keys.json'), 'utf8')) as { sha256: string; scopes: string[] }[]
   expect(keys.map(({ sha256 }) => sha256)).toEqual([createHash('sha256').update(secret).digest('hex')])
   expect(keys[0]!.scopes).toHaveLength(5)
 })

@@ -7,7 +7,7 @@ import { readCodeBlock, startExternalProgram } from '../../support/documented-pr
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { serve, type Program } from '../../support/program.js'
 
-const auditTutorialPage = 'docs/tutorial/an-auditors-walk.md'
+const auditTutorialPage = 'docs/tutorial/audit-a-room.md'
 const firstStepsPage = 'docs/tutorial/first-steps.md'
 
 /** Runs a page's commands in order in one shell, and prints the step number before each code block. */

@@ -32,13 +32,13 @@ const plantedViolations = [
   ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
   ['index-imports-only-room-store', 'libs/index/src/planted.ts', '#audit'],
-  ['libs-know-no-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],
-  ['sandbox-knows-only-the-wire', 'apps/sandbox/src/planted.ts', '#room'],
+  ['libs-do-not-import-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],
+  ['sandbox-imports-only-the-wire-format', 'apps/sandbox/src/planted.ts', '#room'],
   ['common-imports-no-other-service-directory', 'apps/service/src/common/planted.ts', '../rooms/tokens.js'],
   ['infrastructure-imports-no-feature', 'apps/service/src/infrastructure/planted.ts', '../rooms/tokens.js'],
   ['features-import-no-startup-code', 'apps/service/src/rooms/planted.ts', '../startup/start.js'],
   ['only-the-ledger-chooses-a-store', 'apps/service/src/planted.ts', '#store/sqlite'],
-  ['console-knows-only-what-runs-in-a-browser', 'apps/console/src/planted.ts', '#store/sqlite'],
+  ['console-imports-only-browser-code', 'apps/console/src/planted.ts', '#store/sqlite'],
   ['apps-import-no-other-app', 'apps/cli/src/planted.ts', '../../sandbox/src/planted.js'],
 ] as const
 
