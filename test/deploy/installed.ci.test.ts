@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import packageJson from '../../package.json' with { type: 'json' }
 import { findFreePort } from '../support/free-port.js'
 import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
+import { isFullTestRun } from '../support/random-cases.js'
 import { root } from './support/compose-model.js'
 
 const tarballName = `room-ledger-${packageJson.version}.tgz`
@@ -20,12 +21,15 @@ const pathsByNodeVersion = {
   "the machine's own Node": systemPath,
   [`Node ${process.versions.node}`]: [dirname(process.execPath), systemPath].join(delimiter),
 }
-/** `npm run test:all` also installs from the repository's Git URL. */
-const fromGit = process.env['INSTALL_FROM'] === 'git'
+/** Only the release tier installs from the Git URL, because npm then downloads everything that builds the package. */
+const sources = [
+  { name: 'a tarball', specifier: `./${tarballName}` },
+  ...(isFullTestRun ? [{ name: 'a Git URL', specifier: `git+file://${root}` }] : []),
+]
 
 const minuteMs = 60_000
 
-describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty directory`, { timeout: 5 * minuteMs }, () => {
+describe.each(sources)('the package, installed from $name into an empty directory', { timeout: 5 * minuteMs }, ({ specifier }) => {
   let directory: string
   const run = async (PATH: string, cwd: string, command: string, ...args: string[]): Promise<string> => {
     const { stdout } = await promisify(execFile)(command, args, { cwd, env: { PATH, HOME: process.env['HOME'] } })
@@ -35,7 +39,7 @@ describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} int
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-installed-'))
     await run(process.env['PATH']!, root, 'npm', 'pack', '--pack-destination', directory)
-    await run(systemPath, directory, 'npm', 'install', fromGit ? `git+file://${root}` : `./${tarballName}`)
+    await run(systemPath, directory, 'npm', 'install', specifier)
   }, 15 * minuteMs)
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
