@@ -11,7 +11,7 @@ name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]
 
 x-room-ledger: &room-ledger
-  image: room-ledger:0.2.0 # Apache-2.0. It contains Node (MIT) on Debian.
+  image: room-ledger:0.3.0 # Apache-2.0. It contains Node (MIT) on Debian.
   build: .
   mem_limit: 4g
   pids_limit: 256
