@@ -64,7 +64,7 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
         {(events) => (
           <>
             {events.length === maxShownEvents && <p className="quiet">{texts.truncated(maxShownEvents)}</p>}
-            <Table label={texts.events} columns={columns} rows={events} keyOf={({ id }) => id} emptyText={texts.noEvents} />
+            <Table label={texts.events} columns={columns} rows={events} pageSize={20} keyOf={({ id }) => id} emptyText={texts.noEvents} />
           </>
         )}
       </QueryResult>

@@ -11,8 +11,9 @@ import {
   useBroadcastTotals,
   type BroadcastFilter,
 } from '../broadcasts/totals.js'
-import { addDays, usePeriod, usePeriodName, type Period } from '../broadcasts/period.js'
-import { DateField } from '../components/date-field.js'
+import { addDays, usePeriod, usePeriodName, type Period } from '../components/period.js'
+import { PeriodPicker, useSetPeriod } from '../components/period-picker.js'
+import { Tabs } from '../components/tabs.js'
 import { useFilters } from '../components/filters.js'
 import { Form } from '../components/form.js'
 import { Button, CopyButton, EmptyState, Page, QueryResult, Section } from '../components/page.js'
@@ -25,7 +26,7 @@ import { PersonalData } from './personal-data.js'
 /** Shows a vendor account: its totals in a period, the rooms that it owns now, its broadcasts, and the events that mention it. */
 export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
-  const texts = useUiStrings().account
+  const { account: texts, broadcasts, copyId } = useUiStrings()
   const hasScope = useHasScope()
   const [search] = useFilters()
   const period = usePeriod(search)
@@ -36,7 +37,7 @@ export const AccountPage = () => {
       title={account}
       description={
         <span className="copyable">
-          {texts.subtitle} <CopyButton text={account} label={texts.copyId} />
+          {texts.subtitle} <CopyButton text={account} label={copyId} />
         </span>
       }
       actions={
@@ -50,30 +51,32 @@ export const AccountPage = () => {
         <AccountTotals selection={selection} />
       </Section>
       <OwnedRooms account={account} />
-      <BroadcastsTable title={texts.ownedInPeriod} selection={selection} />
-      <TotalsSection by="room" title={periodName} selection={selection} />
+      <Tabs
+        label={texts.views}
+        name="tab"
+        tabs={[
+          {
+            value: 'broadcasts',
+            label: broadcasts.count,
+            content: <BroadcastsTable title={texts.ownedInPeriod} selection={selection} pageSize={10} />,
+          },
+          { value: 'rooms', label: broadcasts.byRoom, content: <TotalsSection by="room" title={periodName} selection={selection} /> },
+          hasScope('audit:read') && { value: 'events', label: texts.eventsTab, content: <AccountEvents account={account} /> },
+        ]}
+      />
       <StatisticsFootnotes />
       <PersonalData account={account} />
-      {hasScope('audit:read') && <AccountEvents account={account} />}
     </Page>
   )
 }
 
-const PeriodFields = ({ period: { dates, today } }: { readonly period: Period }) => {
-  const { account: texts, broadcasts } = useUiStrings()
-  const [search, setFilters] = useFilters()
-  const [first, last] = [dates[0]!, dates.at(-1)!]
-  const setDate = (name: 'from' | 'to', date: string) => {
-    const range = { from: first, to: last, [name]: date }
-    const isReversed = range.from > range.to
-    setFilters({ ...search, ...(isReversed ? { from: date, to: date } : range) })
-  }
+const PeriodFields = ({ period }: { readonly period: Period }) => {
+  const texts = useUiStrings().account
+  const setPeriod = useSetPeriod()
   return (
     <Form className="fields">
-      <DateField label={texts.from} max={today} value={first} onChange={(date) => setDate('from', date)} />
-      <DateField label={texts.to} max={today} value={last} edge="last" onChange={(date) => setDate('to', date)} />
-      <Button label={broadcasts.last7Days} onClick={() => setFilters({ period: '7d' })} />
-      <Button label={texts.lastWeek} onClick={() => setFilters({ period: 'week', date: addDays(today, -7) })} />
+      <PeriodPicker period={period} showsRange />
+      <Button label={texts.lastWeek} onClick={() => setPeriod({ period: 'week', date: addDays(period.today, -7) })} />
     </Form>
   )
 }

@@ -30,7 +30,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
     {
       title: rooms.room,
       cell: ({ roomId, roomName }) => (
-        <span className="row">
+        <span className="row nowrap">
           {canCommand && (
             <input
               type="checkbox"
@@ -75,6 +75,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
             label={texts.ownedNow}
             columns={columns}
             rows={owned}
+            pageSize={10}
             keyOf={({ roomId }) => roomId}
             emptyText={texts.ownsNone}
             onEnd={loadMore}

@@ -38,8 +38,14 @@ const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readon
 
 const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
+interface BroadcastsTableProps {
+  readonly title: string
+  readonly selection: BroadcastFilter
+  readonly pageSize?: number
+}
+
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
-export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
+export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsTableProps) => {
   const { broadcasts: texts, rooms, trail, fields, duration, onAir } = useUiStrings()
   const { owner } = selection
   const [{ sort }] = useFilters()
@@ -119,6 +125,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     ...(hasOnAirTime ? [onAirColumn] : []),
     {
       title: fields.owner,
+      className: 'account',
       cell: ({ owners }) =>
         owners.length === 0 ? (
           <OwnerLink account={null} />
@@ -132,9 +139,9 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
         ),
     },
     statisticColumn(fields.totalViewers, 'totalViewers', '-viewers'),
-    { ...statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'), className: 'number secondary' },
+    { ...statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'), className: 'number secondary extra' },
     statisticColumn(fields.totalGiftCoins, 'totalGiftCoins', '-coins'),
-    { ...statisticColumn(fields.totalLikesReceived, 'totalLikesReceived'), className: 'number secondary' },
+    { ...statisticColumn(fields.totalLikesReceived, 'totalLikesReceived'), className: 'number secondary extra' },
   ]
   return (
     <Section
@@ -143,7 +150,15 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
         <DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', params)} fileName="broadcasts.csv" />
       }
     >
-      <PagedTable label={title} columns={columns} query={query} keyOf={keyOf} sort="-startedAt" rowHeight={62} emptyText={texts.empty} />
+      <PagedTable
+        label={title}
+        columns={columns}
+        query={query}
+        keyOf={keyOf}
+        sort="-startedAt"
+        pageSize={pageSize}
+        emptyText={texts.empty}
+      />
     </Section>
   )
 }

@@ -1,8 +1,7 @@
-import { flattenPages } from '../api/pagination.js'
+import { flattenPages, useLoadEveryPage } from '../api/pagination.js'
 import { BarChart, type Bar } from '../components/bar-chart.js'
-import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { DateField } from '../components/date-field.js'
-import { Button, QueryResult, Page, Section } from '../components/page.js'
+import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { QueryResult, Page, Section } from '../components/page.js'
 import { toLocale, usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
@@ -16,7 +15,9 @@ import {
   type BroadcastFilter,
   type Totals,
 } from './totals.js'
-import { usePeriod, usePeriodName, type Period } from './period.js'
+import { usePeriod, usePeriodName, type Period } from '../components/period.js'
+import { PeriodPicker } from '../components/period-picker.js'
+import { Tabs } from '../components/tabs.js'
 
 /** Converts the minimum length in the URL from minutes to seconds. An invalid value selects all broadcasts. */
 const toMinSeconds = (minutes: string | undefined): number | undefined => {
@@ -26,11 +27,10 @@ const toMinSeconds = (minutes: string | undefined): number | undefined => {
 
 /** Shows the broadcasts of a period as totals per day, totals per owner or room, and a list. */
 export const BroadcastsPage = () => {
-  const { layout, broadcasts: texts, rooms, fields } = useUiStrings()
-  const [search, setFilters] = useFilters()
+  const { layout, broadcasts: texts, fields } = useUiStrings()
+  const [search] = useFilters()
   const period = usePeriod(search)
-  const { from, to, today, previousDate, nextDate } = period
-  const by = search['by'] === 'room' ? 'room' : 'owner'
+  const { from, to } = period
   const selection = {
     from,
     to,
@@ -38,31 +38,23 @@ export const BroadcastsPage = () => {
     roomId: search['roomId'] || undefined,
     minSeconds: toMinSeconds(search['minMinutes']),
   }
-  const setDate = (date: string | undefined) => setFilters({ ...search, date })
   return (
     <Page title={layout.broadcasts} description={texts.description} actions={<TotalsDownload by="owner-day" selection={selection} />}>
       <FilterBar>
-        <SelectFilter
-          name="period"
-          label={texts.period}
-          options={{ '7d': texts.last7Days, ...texts.periods }}
-          emptyLabel={texts.last30Days}
-        />
-        {previousDate && (
-          <>
-            <DateField label={texts.date} max={today} value={period.date} onChange={setDate} />
-            <Button label={texts.previous} onClick={() => setDate(previousDate)} />
-            <Button label={texts.next} onClick={() => setDate(nextDate)} disabled={!nextDate} />
-          </>
-        )}
+        <PeriodPicker period={period} />
         <TextFilter name="owner" label={fields.owner} suggest="accounts" />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="minMinutes" label={texts.minMinutes} type="number" />
-        <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
       </FilterBar>
       <PeriodSummary period={period} selection={selection} />
-      {/* The key discards the previous grouping's rows, which would otherwise appear under the new title while it loads. */}
-      <TotalsSection key={by} by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
+      <Tabs
+        label={texts.groupBy}
+        name="by"
+        tabs={[
+          { value: 'owner', label: texts.byOwner, content: <TotalsSection by="owner" title={texts.byOwner} selection={selection} /> },
+          { value: 'room', label: texts.byRoom, content: <TotalsSection by="room" title={texts.byRoom} selection={selection} /> },
+        ]}
+      />
       <BroadcastsTable title={layout.broadcasts} selection={selection} />
       <StatisticsFootnotes />
     </Page>
@@ -79,6 +71,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
   const zoneName = useTimeZoneName()
   const { name, range } = usePeriodName(period)
   const query = useBroadcastTotals('day', selection)
+  useLoadEveryPage(query)
   const longFormat = new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone: 'UTC' })
   const shortFormat = new Intl.DateTimeFormat(locale, { month: 'short', day: 'numeric', timeZone: 'UTC' })
   const formatDate = (date: string | null) => longFormat.format(new Date(date!))
@@ -89,7 +82,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
     tooltip: `${formatDate(key)}: ${duration(seconds)}`,
   })
   return (
-    <QueryResult query={query}>
+    <QueryResult query={{ ...query, data: query.hasNextPage ? undefined : query.data }}>
       {(data) => {
         const totalsByDate = new Map(flattenPages(data).map((row) => [row.key, row]))
         const totals = period.dates.map((key): Totals => totalsByDate.get(key) ?? { ...emptyTotals, key })
@@ -108,7 +101,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
                 <BarChart bars={totals.map(toBar)} formatTick={texts.hours} />
                 <details>
                   <summary>{showAsTable}</summary>
-                  <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatDate} isComplete />
+                  <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatDate} pageSize={31} isComplete />
                 </details>
               </>
             )}

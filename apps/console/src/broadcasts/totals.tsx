@@ -1,5 +1,5 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { useMemo, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import { api, withBasePath, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
@@ -7,7 +7,7 @@ import { Table, type TableColumn } from '../components/table.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, DescriptionItem, RoomLink } from '../components/inline.js'
 import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
-import type { Period } from './period.js'
+import type { Period } from '../components/period.js'
 
 export type Totals = Schemas['BroadcastSum']
 
@@ -58,33 +58,31 @@ interface TotalsSectionProps {
   readonly selection: BroadcastFilter
 }
 
-/** Shows the totals per owner or per room, with a grand total. Renders nothing if no broadcasts match. */
+/** Shows the totals per owner or per room, with a grand total. */
 export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
   const { fields, rooms, onAir } = useUiStrings()
   const query = useBroadcastTotals(by, selection)
   const loadMore = useLoadMore(query)
   return (
     <QueryResult query={query}>
-      {(data) =>
-        flattenPages(data).length > 0 && (
-          <Section
-            title={title}
-            description={by === 'room' && selection.owner && flattenPages(data).some(hasOnAirTime) && onAir.includesEveryone}
-            actions={<TotalsDownload by={by} selection={selection} />}
-          >
-            <TotalsTable
-              label={title}
-              keyTitle={by === 'room' ? rooms.room : fields.owner}
-              totals={flattenPages(data)}
-              renderKey={(key) => (by === 'room' ? <RoomLink roomId={key!} /> : <OwnerLink account={key} />)}
-              isComplete={!query.hasNextPage}
-              isByOwner={by === 'owner'}
-              isDisjoint={by === 'room'}
-              onEnd={loadMore}
-            />
-          </Section>
-        )
-      }
+      {(data) => (
+        <Section
+          title={title}
+          description={by === 'room' && selection.owner && flattenPages(data).some(hasOnAirTime) && onAir.includesEveryone}
+          actions={<TotalsDownload by={by} selection={selection} />}
+        >
+          <TotalsTable
+            label={title}
+            keyTitle={by === 'room' ? rooms.room : fields.owner}
+            totals={flattenPages(data)}
+            renderKey={(key) => (by === 'room' ? <RoomLink roomId={key!} /> : <OwnerLink account={key} />)}
+            isComplete={!query.hasNextPage}
+            isByOwner={by === 'owner'}
+            isDisjoint={by === 'room'}
+            onEnd={loadMore}
+          />
+        </Section>
+      )}
     </QueryResult>
   )
 }
@@ -98,6 +96,7 @@ interface TotalsTableProps {
   /** Whether all rows are loaded. The total row appears only then, because a partial total would be misleading. */
   readonly isComplete: boolean
   readonly onEnd?: () => void
+  readonly pageSize?: number
   /** True if no broadcast is counted in more than one row, in which case the rows' broadcast counts can be summed. */
   readonly isDisjoint?: boolean
   /** True if each row is an account. Time on air is then not totaled, because several accounts can be on air at once. */
@@ -139,12 +138,10 @@ const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)
 
 /** A table of totals with a grand total row. */
-export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint, isByOwner }: TotalsTableProps) => {
+export const TotalsTable = (props: TotalsTableProps) => {
+  const { label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint, isByOwner, pageSize = 10 } = props
   const { broadcasts: texts, fields, onAir } = useUiStrings()
-  const rows = useMemo(
-    (): readonly Row[] => (isComplete && totals.length > 1 ? [...totals, computeGrandTotal(totals)] : totals),
-    [totals, isComplete],
-  )
+  const totalRow = isComplete && totals.length > 1 ? computeGrandTotal(totals) : undefined
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
     className: 'number',
@@ -174,7 +171,19 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     statisticColumn(fields.totalGiftCoins, 'giftCoins'),
     { ...statisticColumn(fields.totalLikesReceived, 'likes'), className: 'number secondary' },
   ]
-  return <Table label={label} columns={columns} rows={rows} keyOf={keyOf} onEnd={onEnd} hasMore={!isComplete} />
+  return (
+    <Table
+      label={label}
+      columns={columns}
+      rows={totals}
+      totalRow={totalRow}
+      pageSize={pageSize}
+      keyOf={keyOf}
+      onEnd={onEnd}
+      hasMore={!isComplete}
+      emptyText={texts.empty}
+    />
+  )
 }
 
 interface KeyFiguresProps {

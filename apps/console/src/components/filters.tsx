@@ -92,7 +92,7 @@ export const SelectFilter = ({ name, label, options, emptyLabel }: SelectFilterP
 }
 
 /** The query parameters that do not expand the filters on a phone, because their values are visible elsewhere. */
-const alwaysVisibleParams = new Set(['q', 'sort', 'operationId'])
+const alwaysVisibleParams = new Set(['q', 'sort', 'totalsSort', 'by', 'operationId', 'period', 'date', 'from', 'to'])
 
 /** Lays out a page's filter fields, with a button that clears them all. A phone shows only the first field until more are needed. */
 export const FilterBar = ({ children }: { readonly children: ReactNode }) => {

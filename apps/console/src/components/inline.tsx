@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
-import { CopyableText } from './page.js'
+import { CopyableText, CopyButton } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
 
@@ -18,6 +18,20 @@ export const Badge = ({ tone = 'quiet', title, children }: BadgeProps) => (
   </span>
 )
 
+/** Shorter IDs are never truncated and are easy to retype, so a copy button would only add a tab stop. */
+const minCopyableLength = 12
+
+/** Keeps an ID on one line, and truncates it if needed. `children` replaces the plain ID, for example with a link. */
+export const Id = ({ value, children }: { readonly value: string; readonly children?: ReactNode }) => {
+  const { copyId } = useUiStrings()
+  return (
+    <span className="id">
+      {children ?? <span title={value}>{value}</span>}
+      {value.length >= minCopyableLength && <CopyButton text={value} label={copyId} isCompact />}
+    </span>
+  )
+}
+
 interface RoomLinkProps {
   readonly roomId: string
   /** The room's name, shown next to its ID. Pass null for a room that has no name. */
@@ -27,15 +41,17 @@ interface RoomLinkProps {
 }
 
 export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
-  <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }}>
-    {name === undefined ? children : <strong>{name || roomId}</strong>}
-    {name && <span className="quiet room-id"> {roomId}</span>}
-  </Link>
+  <Id value={roomId}>
+    <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }} title={name ? `${name}\n${roomId}` : roomId}>
+      {name === undefined ? children : <strong>{name || roomId}</strong>}
+      {name && <span className="quiet room-id"> {roomId}</span>}
+    </Link>
+  </Id>
 )
 
 export const AccountLink = ({ account }: { readonly account: string | null | undefined }) =>
   account ? (
-    <Link to="/accounts/$account" params={{ account }}>
+    <Link to="/accounts/$account" params={{ account }} title={account}>
       {account}
     </Link>
   ) : (
@@ -61,7 +77,10 @@ export const Avatar = ({ account }: { readonly account: string }) => (
 export const AccountWithAvatar = ({ account }: { readonly account: string | null | undefined }) => (
   <span className="with-avatar">
     {account && <Avatar account={account} />}
-    <AccountLink account={account} />
+    <Id value={account ?? ''}>
+      {' '}
+      <AccountLink account={account} />
+    </Id>{' '}
   </span>
 )
 

@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { canRetry, toProblem } from '../api/client.js'
+import { hasIndexLag } from '../api/completeness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 interface PageProps {
@@ -166,11 +167,21 @@ interface Query<Data> {
   readonly refetch: () => unknown
 }
 
+interface QueryResultProps<Data> {
+  readonly query: Query<Data>
+  /** Renders the data even while the index is behind. By default, it is withheld, because a partial total looks like a real one. */
+  readonly showsIncomplete?: boolean
+  readonly children: (data: Data) => ReactNode
+}
+
 /** Renders a query's data, a loading indicator, or an error. If a refetch fails, the stale data stays visible below the error. */
-export const QueryResult = <Data,>({ query, children }: { readonly query: Query<Data>; readonly children: (data: Data) => ReactNode }) => {
+export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryResultProps<Data>) => {
   const { data, error, dataUpdatedAt, refetch } = query
-  const texts = useUiStrings().states
+  const { states: texts, completeness } = useUiStrings()
   const formatTime = useTimeFormat()
+  if (hasIndexLag(data) && !showsIncomplete) {
+    return <EmptyState title={completeness.waiting} />
+  }
   return (
     <>
       <ErrorNotice error={error} onRetry={refetch} />
@@ -189,8 +200,15 @@ export const LoadingIndicator = () => (
   </p>
 )
 
+interface CopyButtonProps {
+  readonly text: string
+  readonly label?: string
+  /** Shows only the icon, for use next to an ID in a table. */
+  readonly isCompact?: boolean
+}
+
 /** A button that copies text to the clipboard and briefly confirms it. */
-export const CopyButton = ({ text, label }: { readonly text: string; readonly label?: string }) => {
+export const CopyButton = ({ text, label, isCompact }: CopyButtonProps) => {
   const texts = useUiStrings()
   const [copied, setCopied] = useState(false)
   const copy = async () => {
@@ -202,11 +220,13 @@ export const CopyButton = ({ text, label }: { readonly text: string; readonly la
   if (!isSecureContext) {
     return null
   }
+  const name = copied ? texts.copied : (label ?? texts.copy)
   return (
     <Button
       kind="plain"
       icon={copied ? Check : Copy}
-      label={<span aria-live="polite">{copied ? texts.copied : (label ?? texts.copy)}</span>}
+      aria-label={isCompact ? name : undefined}
+      label={!isCompact && <span aria-live="polite">{name}</span>}
       onClick={() => void copy()}
     />
   )

@@ -2,6 +2,7 @@ import { keepPreviousData } from '@tanstack/react-query'
 import { CalendarDays } from 'lucide-react'
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { api } from '../api/client.js'
+import { hasIndexLag } from '../api/completeness.js'
 import { useHasScope } from '../api/session.js'
 import { parseTime, parseTimeCandidates, formatForDateTimeInput, appendUtcOffset } from '../preferences/time-input.js'
 import { normalizeTypedTime } from '../preferences/typed-time.js'
@@ -9,7 +10,7 @@ import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field } from './form.js'
 import { Button } from './page.js'
 
-/** Searches the ledger after the user stops typing. `isCurrent` is true once the results belong to the current text. */
+/** Searches the ledger after the user stops typing. `isCurrent` is true once the results are complete and belong to the current text. */
 export const useDebouncedSearch = (input: string) => {
   const text = input.trim()
   const [q, setQuery] = useState(text)
@@ -18,10 +19,10 @@ export const useDebouncedSearch = (input: string) => {
     return () => clearTimeout(timer)
   }, [text])
   const enabled = useHasScope()('rooms:read') && q !== '' && text !== ''
-  const options = { enabled, placeholderData: keepPreviousData }
+  const options = { enabled, placeholderData: keepPreviousData, meta: { isOutsidePage: true } }
   const { data, isPlaceholderData } = api.useQuery('get', '/v1/search', { params: { query: { q } } }, options)
   const results = enabled ? data : undefined
-  return { found: results, isCurrent: results !== undefined && q === text && !isPlaceholderData }
+  return { found: results, isCurrent: results !== undefined && q === text && !isPlaceholderData && !hasIndexLag(results) }
 }
 
 /** A document-level key handler that lets the up and down arrows move the focus through a field and its suggestions. */

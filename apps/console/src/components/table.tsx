@@ -1,6 +1,7 @@
+import { useLocation } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
-import { ArrowDown, ArrowUp, ChevronsUpDown, type LucideIcon } from 'lucide-react'
-import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react'
+import { ArrowDown, ArrowUp, ChevronLeft, ChevronRight, ChevronsUpDown, type LucideIcon } from 'lucide-react'
+import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode, type Ref } from 'react'
 import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
@@ -11,7 +12,7 @@ export interface TableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
   /**
-   * The column's CSS class: `wide`, `when`, `number`, and others. See `styles/tables.css`. On a phone, a `secondary` column is
+   * The column's CSS class: `wide`, `account`, `when`, `number`, etc. See `styles/tables.css`. On a phone, a `secondary` column is
    * hidden, a `self-evident` one has no title, an `inline` one has its title on the same line, a `text` one gets the full width, and a
    * `corner` one is at the top right of its row.
    */
@@ -37,6 +38,14 @@ interface TableProps<Row> {
   readonly rowHeight?: number
   /** The sort order that the API uses by default. */
   readonly sort?: string
+  /** The query parameter that holds the sort order. Set it if the page has another sortable table. */
+  readonly sortParam?: string
+  /** Shows this many rows at a time. Without it, the table grows as the user scrolls, which suits only the last table on a page. */
+  readonly pageSize?: number
+  /** The number of rows, including those that have not been loaded. */
+  readonly total?: number | undefined
+  /** A row of totals, which ends every page. It requires `pageSize`. */
+  readonly totalRow?: Row | undefined
   /** Returns a row's searchable text. The default is all of the row's values. */
   readonly getSearchText?: (row: Row) => string
   /** Whether the page has its own search box, in which case the table does not add one. */
@@ -66,11 +75,43 @@ const useMatchingRows = <Row,>(rows: readonly Row[], getSearchText: (row: Row) =
     })
   }, [rows, getSearchText, text])
 
-/** A virtualized table that can display any number of rows. */
-export const Table = <Row,>(props: TableProps<Row>) =>
-  props.emptyText && props.rows.length === 0 ? <EmptyState title={props.emptyText} icon={props.emptyIcon} /> : <VirtualTable {...props} />
+/** A table that can display any number of rows, either in pages or as one virtualized list. */
+export const Table = <Row,>(props: TableProps<Row>) => {
+  const { label, rows: allRows, getSearchText = toSearchText, hasExternalSearch, hasMore, pageSize, emptyText, emptyIcon } = props
+  const texts = useUiStrings()
+  const [typedText, setTypedText] = useState('')
+  const hasSearch = !hasExternalSearch && allRows.length >= minRowsForSearch
+  const searchText = hasSearch ? typedText : ''
+  const rows = useMatchingRows(allRows, getSearchText, searchText)
+  if (emptyText && allRows.length === 0) {
+    return <EmptyState title={emptyText} icon={emptyIcon} />
+  }
+  return (
+    <>
+      {hasMore && <p className="print-only unsure">{texts.printIncomplete(allRows.length)}</p>}
+      {hasSearch && (
+        <p className="table-tools quiet">
+          <input
+            className="table-search"
+            type="search"
+            aria-label={texts.searchTable(label)}
+            placeholder={texts.searchRows}
+            value={searchText}
+            onChange={({ target }) => setTypedText(target.value)}
+          />
+          {searchText && !hasMore && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
+        </p>
+      )}
+      {pageSize === undefined ? (
+        <VirtualTable {...props} rows={rows} />
+      ) : (
+        <TableWithPager {...props} rows={rows} pageSize={pageSize} searchText={searchText} />
+      )}
+    </>
+  )
+}
 
-/** A table for a paginated query. It loads the next page when the last rows scroll into view. */
+/** A table for a paginated query. It loads the next page when the last rows come into view. */
 export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'rows' | 'onEnd'> & { readonly query: PagedQuery<Row> }) => {
   const loadMore = useLoadMore(query)
   return (
@@ -82,10 +123,7 @@ export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'row
 
 /** Renders only the visible rows, with spacers in place of the rest. When the page is printed, all loaded rows are rendered. */
 const VirtualTable = <Row,>(props: TableProps<Row>) => {
-  const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 42, sort, getSearchText = toSearchText, hasExternalSearch } = props
-  const texts = useUiStrings()
-  const [searchText, setSearchText] = useState('')
-  const rows = useMatchingRows(allRows, getSearchText, searchText)
+  const { columns, rows, keyOf, onEnd, rowHeight = 37 } = props
   const body = useRef<HTMLTableSectionElement>(null)
   const [scrollMargin, setScrollMargin] = useState(0)
   useLayoutEffect(() => {
@@ -122,60 +160,114 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const rendersAll = useIsPrinting() || isShort
   const renderedRows = rendersAll ? rows.map((row, index) => ({ index, key: keyOf(row) })) : visibleRows
 
-  const table = (
-    <table aria-label={label} aria-rowcount={rows.length + 1}>
-      <thead>
-        <tr>
-          {columns.map((column) =>
-            column.sort ? (
-              <SortableHeader key={column.title} {...column} sort={column.sort} defaultSort={sort} />
-            ) : (
-              <th key={column.title} scope="col" className={column.className}>
-                <span className={column.className === 'check' ? 'visually-hidden' : undefined}>{column.title}</span>
-              </th>
-            ),
-          )}
-        </tr>
-      </thead>
+  return (
+    <TableFrame {...props} rowCount={rows.length}>
       <tbody ref={body}>
         <SpacerRow columns={columns.length} height={rendersAll ? 0 : (visibleRows[0]?.start ?? scrollMargin) - scrollMargin} />
         {renderedRows.map(({ index, key }) => (
-          <tr key={key} data-index={index} aria-rowindex={index + 2} ref={virtualizer.measureElement}>
-            {columns.map(({ title, cell, className }) => (
-              <td key={title} className={className} data-title={title}>
-                {cell(rows[index]!)}
-              </td>
-            ))}
-          </tr>
+          <TableRow key={key} columns={columns} row={rows[index]!} index={index} ref={virtualizer.measureElement} />
         ))}
         <SpacerRow columns={columns.length} height={last && !rendersAll ? virtualizer.getTotalSize() + scrollMargin - last.end : 0} />
       </tbody>
-    </table>
+    </TableFrame>
   )
-  const hasSearch = !hasExternalSearch && allRows.length >= minRowsForSearch
+}
+
+/** Renders one page of rows. When the page is printed, all loaded rows are rendered. */
+const TableWithPager = <Row,>(props: TableProps<Row> & { readonly pageSize: number; readonly searchText: string }) => {
+  const { columns, rows, keyOf, hasMore, onEnd, searchText } = props
+  const texts = useUiStrings().paging
+  const isPrinting = useIsPrinting()
+  const body = useRef<HTMLTableSectionElement>(null)
+  // A row takes several lines on a phone.
+  const [pageSize] = useState(() => (matchMedia('(width < 48rem)').matches ? Math.ceil(props.pageSize / 2) : props.pageSize))
+  // Return to the first page when the filters, the order, or the search text change.
+  const listKey = `${useLocation().searchStr} ${searchText}`
+  const [selection, setSelection] = useState({ listKey, page: 0 })
+  const lastPage = Math.max(0, Math.ceil(rows.length / pageSize) - 1)
+  const page = Math.min(selection.listKey === listKey ? selection.page : 0, lastPage)
+  const needsMoreRows = page >= lastPage - 1
+  useEffect(() => {
+    if (needsMoreRows) {
+      onEnd?.()
+    }
+  }, [needsMoreRows, onEnd])
+  const showPage = (newPage: number) => {
+    setSelection({ listKey, page: newPage })
+    body.current?.firstElementChild?.scrollIntoView({ block: 'nearest' })
+  }
+
+  const start = isPrinting ? 0 : page * pageSize
+  const pageRows = isPrinting ? rows : rows.slice(start, start + pageSize)
+  // The totals describe all rows, not the matches of a search.
+  const [total, totalRow] = searchText ? [] : [props.total, props.totalRow]
   return (
     <>
-      {props.hasMore && <p className="print-only unsure">{texts.printIncomplete(allRows.length)}</p>}
-      {hasSearch && (
-        <p className="apart quiet">
-          <input
-            className="table-search"
-            type="search"
-            aria-label={texts.searchTable(label)}
-            placeholder={texts.searchTable(label)}
-            onChange={({ target }) => setSearchText(target.value)}
-          />
-          {searchText && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
+      <TableFrame {...props} rowCount={rows.length + (totalRow ? 1 : 0)}>
+        <tbody ref={body} className={totalRow ? 'with-total' : undefined}>
+          {pageRows.map((row, index) => (
+            <TableRow key={keyOf(row)} columns={columns} row={row} index={start + index} />
+          ))}
+          {totalRow && <TableRow columns={columns} row={totalRow} index={rows.length} />}
+        </tbody>
+      </TableFrame>
+      {lastPage > 0 && (
+        <p className="apart quiet small">
+          <span aria-live="polite">{texts.range(start + 1, start + pageRows.length, hasMore ? total : rows.length)}</span>
+          <span className="stepper">
+            <Button icon={ChevronLeft} aria-label={texts.previous} disabled={page === 0} onClick={() => showPage(page - 1)} />
+            <Button icon={ChevronRight} aria-label={texts.next} disabled={page === lastPage} onClick={() => showPage(page + 1)} />
+          </span>
         </p>
       )}
-      {table}
     </>
   )
 }
 
+interface TableFrameProps<Row> extends Pick<TableProps<Row>, 'label' | 'columns' | 'sort' | 'sortParam'> {
+  readonly rowCount: number
+  readonly children: ReactNode
+}
+
+const TableFrame = <Row,>({ label, columns, sort, sortParam = 'sort', rowCount, children }: TableFrameProps<Row>) => (
+  <table aria-label={label} aria-rowcount={rowCount + 1}>
+    <thead>
+      <tr>
+        {columns.map((column) =>
+          column.sort ? (
+            <SortableHeader key={column.title} {...column} sort={column.sort} defaultSort={sort} sortParam={sortParam} />
+          ) : (
+            <th key={column.title} scope="col" className={column.className}>
+              <span className={column.className === 'check' ? 'visually-hidden' : undefined}>{column.title}</span>
+            </th>
+          ),
+        )}
+      </tr>
+    </thead>
+    {children}
+  </table>
+)
+
+interface TableRowProps<Row> extends Pick<TableProps<Row>, 'columns'> {
+  readonly row: Row
+  readonly index: number
+  readonly ref?: Ref<HTMLTableRowElement>
+}
+
+const TableRow = <Row,>({ columns, row, index, ref }: TableRowProps<Row>) => (
+  <tr data-index={index} aria-rowindex={index + 2} ref={ref}>
+    {columns.map(({ title, cell, className }) => (
+      <td key={title} className={className} data-title={title}>
+        {cell(row)}
+      </td>
+    ))}
+  </tr>
+)
+
 interface SortableHeaderProps extends Pick<TableColumn<never>, 'title' | 'className'> {
   readonly sort: string
   readonly defaultSort: string | undefined
+  readonly sortParam: string
 }
 
 const sortIcons = { ascending: ArrowUp, descending: ArrowDown, none: ChevronsUpDown }
@@ -183,9 +275,9 @@ const sortIcons = { ascending: ArrowUp, descending: ArrowDown, none: ChevronsUpD
 const reverseSort = (sort: string): string => (sort.startsWith('-') ? sort.slice(1) : `-${sort}`)
 
 /** A column header that sorts the table. The sort order is kept in the URL. */
-const SortableHeader = ({ title, className, sort, defaultSort }: SortableHeaderProps) => {
+const SortableHeader = ({ title, className, sort, defaultSort, sortParam }: SortableHeaderProps) => {
   const [search, setFilters] = useFilters()
-  const current = search['sort'] ?? defaultSort
+  const current = search[sortParam] ?? defaultSort
   const isSorted = current === sort || current === reverseSort(sort)
   const direction = current?.startsWith('-') ? 'descending' : 'ascending'
   const order = isSorted ? direction : 'none'
@@ -195,7 +287,7 @@ const SortableHeader = ({ title, className, sort, defaultSort }: SortableHeaderP
         kind="plain"
         icon={sortIcons[order]}
         label={title}
-        onClick={() => setFilters({ ...search, sort: current === sort ? reverseSort(sort) : sort })}
+        onClick={() => setFilters({ ...search, [sortParam]: current === sort ? reverseSort(sort) : sort })}
       />
     </th>
   )

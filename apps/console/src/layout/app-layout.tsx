@@ -5,6 +5,7 @@ import { QueryResult, Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import logoUrl from '../icon.svg'
 import { useUiStrings } from '../preferences/preferences.js'
+import { CompletenessNotices } from './completeness-notices.js'
 import { GlobalSearch } from './global-search.js'
 import { HealthIndicator } from './health-indicator.js'
 import { menuPages, Navigation } from './navigation.js'
@@ -43,6 +44,7 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
       </header>
       <Navigation />
       <main id="main" tabIndex={-1}>
+        <CompletenessNotices />
         <RequireScope>
           <Outlet key={pathname} />
         </RequireScope>

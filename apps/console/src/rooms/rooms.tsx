@@ -7,7 +7,7 @@ import { useHasScope } from '../api/session.js'
 import { downloadCsv } from '../components/download.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Button, EmptyState, QueryResult, Notice, Page } from '../components/page.js'
+import { Button, EmptyState, QueryResult, Page } from '../components/page.js'
 import { AccountWithAvatar, Badge, RoomLink } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { useRooms } from './use-rooms.js'
@@ -37,7 +37,7 @@ export const RoomsPage = () => {
     >
       {isCreating && <CreateRoomDialog onClose={() => setCreating(false)} />}
       <RoomFilters />
-      <QueryResult query={rooms}>
+      <QueryResult query={rooms} showsIncomplete={Boolean(rooms.data?.pages[0]?.items.length)}>
         {(data) => {
           const items = flattenPages(data)
           if (items.length === 0) {
@@ -53,7 +53,6 @@ export const RoomsPage = () => {
           }
           return (
             <div className="stack">
-              {data.pages[0]?.indexLag !== undefined && <Notice title={texts.indexBehind} />}
               <p className="apart quiet small">
                 <span aria-live="polite">{texts.roomCount(items.length, rooms.hasNextPage)}</span>
                 {changed > 0 && <Button label={texts.refreshList(changed)} onClick={update} />}

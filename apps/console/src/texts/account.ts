@@ -3,7 +3,6 @@ import { formatNumber, pluralize } from './format.js'
 export const accountTexts = {
   account: {
     subtitle: ['Account', '账号'],
-    copyId: ['Copy ID', '复制 ID'],
     broadcasts: ['All broadcasts', '全部直播场次'],
     ownedInPeriod: ['Rooms owned in this period', '此时段拥有的房间'],
     ownedNow: ['Rooms owned now', '现在拥有的房间'],
@@ -16,9 +15,9 @@ export const accountTexts = {
       rooms === 0 ? '转让房间' : `转让 ${formatNumber(rooms)} 个房间`,
     ],
     summary: ['Summary', '概况'],
-    from: ['From', '从'],
-    to: ['To', '到'],
     lastWeek: ['Previous calendar week', '上一自然周'],
+    views: ['Views', '视图'],
+    eventsTab: ['Events', '事件'],
     events: ['Events that mention this account', '提到此账号的事件'],
     noEvents: ['No events mention this account.', '没有事件提到此账号。'],
     truncated: (count: number) => [

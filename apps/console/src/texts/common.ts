@@ -4,6 +4,7 @@ export const commonTexts = {
   close: ['Close', '关闭'],
   cancel: ['Cancel', '取消'],
   copy: ['Copy', '复制'],
+  copyId: ['Copy ID', '复制 ID'],
   copied: ['Copied', '已复制'],
   viewAll: ['View all', '查看全部'],
   yes: ['Yes', '是'],
@@ -16,10 +17,33 @@ export const commonTexts = {
   filters: ['Filters', '筛选'],
   suggestions: ['Suggestions', '建议'],
   searchTable: (table: string) => [`Search ${table}`, `在“${table}”中搜索`],
+  searchRows: ['Search this table', '在此表中搜索'],
+  paging: {
+    previous: ['Previous page', '上一页'],
+    next: ['Next page', '下一页'],
+    /** `total` is undefined if the number of rows is not known yet. */
+    range: (first: number, last: number, total: number | undefined) => [
+      `${formatNumber(first)}–${formatNumber(last)}${total === undefined ? '' : ` of ${formatNumber(total)}`}`,
+      `第 ${formatNumber(first)}–${formatNumber(last)} 条${total === undefined ? '' : `，共 ${formatNumber(total)} 条`}`,
+    ],
+  },
+  completeness: {
+    indexBehind: ['The index is catching up, so results are incomplete', '索引正在更新，结果尚不完整'],
+    indexBehindDetail: [
+      'No events are lost. Lists and totals appear when the index is up to date.',
+      '事件没有丢失。索引更新完成后即可查看列表和合计。',
+    ],
+    waiting: ['Waiting for the index…', '正在等待索引…'],
+    expired: (before: string) => [`Records from before ${before} have expired`, `${before} 之前的记录已过期`],
+    expiredDetail: [
+      'The retention policy has removed older data, so lists and totals for that time may be incomplete.',
+      '保留策略已清除更早的数据，因此那段时间的列表和合计可能不完整。',
+    ],
+  },
   rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
   printIncomplete: (rows: number) => [
-    `This printout has only the first ${formatNumber(rows)} rows. To print all of them, scroll to the end of the table first.`,
-    `此打印件只包含前 ${formatNumber(rows)} 行。如需打印全部，请先滚动到表格末尾。`,
+    `This printout has only the first ${formatNumber(rows)} rows. To print all of them, go to the end of the table first.`,
+    `此打印件只包含前 ${formatNumber(rows)} 行。如需打印全部，请先浏览到表格末尾。`,
   ],
   /** Formats a duration to the minute, or in seconds if it is shorter than a minute. */
   duration: (seconds: number) => [formatDuration(seconds, englishUnits), formatDuration(seconds, chineseUnits)],

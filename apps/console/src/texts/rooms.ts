@@ -30,7 +30,6 @@ export const roomsPageTexts = {
       `Refresh (${pluralize(count, 'room', 'rooms')} changed)`,
       `刷新（${formatNumber(count)} 个房间有变化）`,
     ],
-    indexBehind: ['The search index is catching up. This list may be out of date.', '搜索索引正在同步，列表可能不是最新的。'],
     empty: ['No rooms yet', '还没有房间'],
     emptyDetail: [
       'Rooms appear here when the vendor reports them. Check the Callbacks page to see whether callbacks are arriving.',

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react'
-import type { SearchParams } from '../components/filters.js'
+import type { SearchParams } from './filters.js'
 import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
 import { toLocale, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
@@ -15,13 +15,15 @@ export interface Period {
    * duration in every total on the page.
    */
   readonly to: string
+  /** The end of the last day, which can be in the future. Use it for a list that should include new items. */
+  readonly end: string
   readonly today: string
-  /** The reference date. For a day, week, or month, the period is the one that contains this date. */
+  /** The reference date. For a calendar period, the period is the one that contains this date. */
   readonly date: string
   /** The last date of the period, which can be in the future. */
   readonly lastDate: string
-  readonly kind: 'last7Days' | 'last30Days' | 'day' | 'week' | 'month' | 'range'
-  /** A date in the previous period. It is set only when the period is a day, a week, or a month. */
+  readonly kind: 'last7Days' | 'last30Days' | 'day' | 'week' | 'month' | 'quarter' | 'range'
+  /** A date in the previous period. It is set only for a calendar period. */
   readonly previousDate?: string
   /** A date in the next period, if that period has started. */
   readonly nextDate?: string
@@ -31,8 +33,16 @@ const dayMs = 24 * 3_600_000
 /** Adds days to a date such as `2026-03-29`. */
 export const addDays = (date: string, days: number): string => new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10)
 
+/** Divides the year into blocks of `count` months, and returns the first day and the length of the block that contains a date. */
+const findMonths = (date: string, count: number): readonly [first: string, days: number] => {
+  const [year, month] = [new Date(date).getUTCFullYear(), new Date(date).getUTCMonth()]
+  const firstMonth = month - (month % count)
+  const start = Date.UTC(year, firstMonth)
+  return [new Date(start).toISOString().slice(0, 10), (Date.UTC(year, firstMonth + count) - start) / dayMs]
+}
+
 /**
- * Maps each period type (day, week, or month) to a function that finds the period containing a date. The function returns the period's
+ * Maps each period type (day, week, month, or quarter) to a function that finds the period containing a date. The function returns the period's
  * first day and its length in days.
  */
 const spans = new Map<string, (date: string) => readonly [first: string, days: number]>(
@@ -40,10 +50,8 @@ const spans = new Map<string, (date: string) => readonly [first: string, days: n
     day: (date) => [date, 1],
     // Weeks start on Monday (ISO 8601).
     week: (date) => [addDays(date, -((new Date(date).getUTCDay() + 6) % 7)), 7],
-    month: (date) => {
-      const [year, month] = date.split('-').map(Number)
-      return [`${date.slice(0, 7)}-01`, new Date(Date.UTC(year!, month!, 0)).getUTCDate()]
-    },
+    month: (date) => findMonths(date, 1),
+    quarter: (date) => findMonths(date, 3),
   }),
 )
 
@@ -52,17 +60,20 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
 /**
  * Derives the period from the query string.
  * - `from` and `to` give the first and last day. They take precedence over `period`.
- * - A `period` of day, week, or month selects the period that contains `date`, which defaults to today.
+ * - A `period` of day, week, month, or quarter selects the period that contains `date`, which defaults to today.
+ * - With the prefix `last-`, as in `last-quarter`, it selects the period before the current one.
  * - `period=7d` selects the last 7 days.
  * - Otherwise, the period is the last 30 days.
  */
-const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
+export const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
   const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
-  const selectedDate = isDate(date) && date! < today ? date! : today
-  const span = spans.get(period)
+  const unit = period.replace(/^last-/, '')
+  const span = spans.get(unit)
+  const requestedDate = span && unit !== period ? addDays(span(today)[0], -1) : date
+  const selectedDate = isDate(requestedDate) && requestedDate! < today ? requestedDate! : today
   const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
   const defaultKind = period === '7d' ? 'last7Days' : 'last30Days'
-  const namedKind = span ? (period as Period['kind']) : defaultKind
+  const namedKind = span ? (unit as Period['kind']) : defaultKind
   const resolveRange = (): readonly [first: string, days: number] => {
     if (hasDateRange) {
       return [from!, (Date.parse(to!) - Date.parse(from!)) / dayMs + 1]
@@ -79,12 +90,13 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
     dates: Array.from({ length: days }, (_, index) => addDays(first, index)).filter((day) => day <= today),
     from: parseTime(first, zone)!,
     to: end < now.toISOString() ? end : now.toISOString(),
+    end,
     today,
     date: selectedDate,
     lastDate: addDays(next, -1),
     kind: hasDateRange ? 'range' : namedKind,
-    ...(span && { previousDate: addDays(first, -1) }),
-    ...(span && next <= today && { nextDate: next }),
+    ...(span && !hasDateRange && { previousDate: addDays(first, -1) }),
+    ...(span && !hasDateRange && next <= today && { nextDate: next }),
   }
 }
 
@@ -110,6 +122,7 @@ export const usePeriodName = ({ kind, dates, lastDate }: Period): { readonly nam
     day: createFormat({ dateStyle: 'full' }).format(first),
     week: texts.weekOf(dateFormat.format(first)),
     month: createFormat({ year: 'numeric', month: 'long' }).format(first),
+    quarter: texts.quarterOf(first.getUTCFullYear(), Math.floor(first.getUTCMonth() / 3) + 1),
     range,
   }
   return { name: names[kind], range }

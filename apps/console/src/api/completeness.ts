@@ -1,0 +1,20 @@
+/** The fields with which the service marks a response as possibly incomplete. */
+interface Marks {
+  readonly indexLag?: number
+  readonly expiredBefore?: string
+}
+
+/** Returns the responses in a query's data: all pages of an infinite query, or else the data itself. */
+const listResponses = (data: unknown): readonly Marks[] => {
+  if (typeof data !== 'object' || data === null) {
+    return []
+  }
+  return 'pages' in data ? (data.pages as readonly Marks[]) : [data]
+}
+
+/** Returns whether any of a query's data was read while the index was behind the event log. */
+export const hasIndexLag = (data: unknown): boolean => listResponses(data).some(({ indexLag }) => indexLag !== undefined)
+
+/** Returns the retention cutoff, if a query's data reaches into time that retention has emptied. */
+export const findExpiredBefore = (data: unknown): string | undefined =>
+  listResponses(data).find(({ expiredBefore }) => expiredBefore)?.expiredBefore
