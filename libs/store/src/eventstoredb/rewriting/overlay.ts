@@ -76,22 +76,39 @@ const isStreamMove = (value: unknown): boolean =>
 export const isRewriteChunk = ({ data: { rewritingId, events, streams = [], moved = [] } }: RecordedEvent): boolean =>
   isString(rewritingId) && isListOf(events, isReplacement) && isListOf(streams, isString) && isListOf(moved, isStreamMove)
 
+/** Returns the category prefix of a stream name, such as `room-` for `room-demo`. */
+const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
+
 const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
 /** Keeps all rewrites in memory, and applies them to the events that are read from the server. */
 export const createRewriteOverlay = () => {
   /** Buffers the events of each rewrite until its last chunk has been read. Keyed by rewrite ID. */
-  const incompleteRewrites = new Map<string, RewriteChunk['events']>()
+  const incompleteRewrites = new Map<string, RewriteChunk['events'][]>()
   const replacementsByPosition = new Map<bigint, EventToAppend>()
   /** Maps a logical stream (the name that readers see) to its segments. Lists only streams that events were moved into or out of. */
   const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
   /** The segments of moved streams, keyed by the name of the stream that physically stores them on the server. */
-  let segmentsByServerStream = new Map<string, readonly (StreamSegment & { readonly logicalStream: string })[]>()
+  const segmentsByServerStream = new Map<string, readonly (StreamSegment & { readonly logicalStream: string })[]>()
+  /** Maps the category prefix of logical streams to the category prefixes of the server streams that store their moved events. */
+  const serverCategories = new Map<string, Set<string>>()
   const rewrittenStreams = new Set<string>()
   const rewrites: (RewriteSummary & { readonly position: bigint })[] = []
 
   const getSegments = (stream: string): readonly StreamSegment[] =>
     segmentsByLogicalStream.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
+
+  /** Updates only the affected entries, because each startup replays one move per expired room. */
+  const setSegments = (logicalStream: string, segments: readonly StreamSegment[]): void => {
+    for (const { stream } of getSegments(logicalStream)) {
+      const otherSegments = segmentsByServerStream.get(stream)?.filter((segment) => segment.logicalStream !== logicalStream)
+      segmentsByServerStream.set(stream, otherSegments ?? [])
+    }
+    segmentsByLogicalStream.set(logicalStream, segments)
+    for (const segment of segments) {
+      segmentsByServerStream.set(segment.stream, [...(segmentsByServerStream.get(segment.stream) ?? []), { ...segment, logicalStream }])
+    }
+  }
 
   const applyMove = ({ from, to, end }: StreamMove): void => {
     const sourceSegments = getSegments(from)
@@ -99,25 +116,24 @@ export const createRewriteOverlay = () => {
     const remaining = sourceSegments
       .map((segment) => ({ ...segment, first: Math.max(segment.first, end - segment.shift), shift: segment.shift - end }))
       .filter(isNonEmpty)
-    segmentsByLogicalStream.set(to, [...moved, ...getSegments(to).map((segment) => ({ ...segment, shift: segment.shift + end }))])
-    segmentsByLogicalStream.set(from, remaining)
-    const allSegments = [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
-      segments.map((segment) => ({ ...segment, logicalStream })),
-    )
-    segmentsByServerStream = Map.groupBy(allSegments, ({ stream }) => stream)
+    setSegments(to, [...moved, ...getSegments(to).map((segment) => ({ ...segment, shift: segment.shift + end }))])
+    setSegments(from, remaining)
+    const category = getCategoryPrefix(to)
+    for (const { stream } of moved) {
+      serverCategories.set(category, (serverCategories.get(category) ?? new Set<string>()).add(getCategoryPrefix(stream)))
+    }
   }
 
   return {
     getSegments,
 
-    /**
-     * Finds the logical streams that satisfy `isMatch`, and returns the server streams that physically store their events. Streams that
-     * were never involved in a move are omitted.
-     */
-    getServerStreams: (isMatch: (logicalStream: string) => boolean): readonly string[] =>
-      [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
-        isMatch(logicalStream) ? segments.map(({ stream }) => stream) : [],
-      ),
+    /** Extends a prefix filter to cover moved events, which the server may store under a stream name with a different prefix. */
+    toServerPrefixes: (prefixes: readonly string[]): readonly string[] => {
+      const sourceCategories = [...serverCategories]
+        .filter(([category]) => prefixes.some((prefix) => prefix.startsWith(category) || category.startsWith(prefix)))
+        .flatMap(([, categories]) => [...categories])
+      return [...new Set([...prefixes, ...sourceCategories])]
+    },
 
     /** Returns true if the stream contains rewritten events, or if its events were moved to another stream. */
     isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
@@ -136,7 +152,9 @@ export const createRewriteOverlay = () => {
 
     /** Summarizes the rewrites in the position range `(after, upTo]` that affected a matching stream. */
     summarize: (after: bigint, upTo: bigint, isMatch: (stream: string) => boolean): RewriteSummary | undefined => {
-      const relevant = rewrites.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isMatch))
+      // Subscribers call this for every batch, and are usually past the last rewrite, so search from the end.
+      const firstIndex = rewrites.findLastIndex(({ position }) => position <= after) + 1
+      const relevant = rewrites.slice(firstIndex).filter(({ position, streams }) => position <= upTo && streams.some(isMatch))
       if (relevant.length === 0) {
         return undefined
       }
@@ -146,12 +164,14 @@ export const createRewriteOverlay = () => {
     /** Adds an event that satisfies `isRewriteChunk` to the overlay. A rewrite takes effect with its last chunk. */
     addChunk: ({ data, position }: RecordedEvent): void => {
       const { rewritingId, events, streams, moved = [] } = data as unknown as RewriteChunk
-      const allEvents = [...(incompleteRewrites.get(rewritingId) ?? []), ...events]
-      incompleteRewrites.set(rewritingId, allEvents)
+      const chunks = incompleteRewrites.get(rewritingId) ?? []
+      chunks.push(events)
+      incompleteRewrites.set(rewritingId, chunks)
       if (!streams) {
         return
       }
       incompleteRewrites.delete(rewritingId)
+      const allEvents = chunks.flat()
       for (const { position: eventPosition, id, type, data, metadata } of allEvents) {
         replacementsByPosition.set(BigInt(eventPosition), { id, type, data, metadata })
       }

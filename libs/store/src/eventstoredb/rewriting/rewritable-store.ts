@@ -20,9 +20,6 @@ const overlayStream = 'rewrittenEvents'
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
 
-/** Returns the category prefix of a stream name, such as `room-` for `room-demo`. */
-const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
-
 /**
  * Converts an expected revision from the numbering that readers see to the numbering on the server. Returns undefined if the append is
  * certain to conflict.
@@ -93,15 +90,6 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     }
   }
 
-  /**
-   * Extends a prefix filter to cover moved events, which may still be stored on the server under a stream name with a different prefix.
-   */
-  const toServerPrefixes = (prefixes: readonly string[]): readonly string[] => {
-    const isMatch = (stream: string): boolean => matchesPrefixes(stream, prefixes)
-    const otherStreams = overlay.getServerStreams(isMatch).filter((stream) => !isMatch(stream))
-    return [...prefixes, ...new Set(otherStreams.map(getCategoryPrefix))]
-  }
-
   async function* readAll({ after, prefixes, limit = Infinity }: ReadAllOptions): AsyncGenerator<RecordedEvent> {
     let remaining = limit
     let position = after
@@ -109,7 +97,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     while (mayHaveMore && remaining > 0) {
       const requestedCount = remaining
       let receivedCount = 0
-      const options = { after: position, prefixes: prefixes && toServerPrefixes(prefixes), limit: finiteOrUndefined(requestedCount) }
+      const options = { after: position, prefixes: prefixes && overlay.toServerPrefixes(prefixes), limit: finiteOrUndefined(requestedCount) }
       for await (const serverEvent of store.readAll(options)) {
         receivedCount += 1
         position = serverEvent.position
@@ -180,7 +168,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     const { after = -1n, prefixes } = options
     // A subscriber that starts at the beginning of the log never saw the original events, so earlier rewrites are not reported to it.
     let reportedUpTo = after < 0n ? overlayPosition : after
-    const serverFilter = prefixes && { prefixes: [...toServerPrefixes(prefixes), overlayStream] }
+    const serverFilter = prefixes && { prefixes: [...overlay.toServerPrefixes(prefixes), overlayStream] }
     for await (const batch of store.follow({ ...options, ...serverFilter })) {
       if (batch.events.some(({ stream }) => stream === overlayStream)) {
         await syncRewrites()
