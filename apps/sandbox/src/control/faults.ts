@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto'
 import { isJsonObject, isStringArray } from '../read-json.js'
+import { SeededRandom } from '../seeded-random.js'
 
 /** The faults to inject. Every number is a probability from 0 to 1, except `seed`, `delayMs`, `retry`, and the error code. */
 interface FaultSettings {
@@ -100,18 +100,15 @@ export function createFaultInjector() {
 export type FaultInjector = ReturnType<typeof createFaultInjector>
 
 /**
- * Creates a seeded generator (mulberry32) of random numbers in [0, 1), with a separate sequence for each name that is passed to it.
- * Requests for one room therefore never affect which faults are injected for another room. This keeps concurrent runs reproducible.
+ * Creates a seeded generator of random numbers in [0, 1), with a separate sequence for each name that is passed to it. Requests for one
+ * room therefore never affect which faults are injected for another room. This keeps concurrent runs reproducible.
  */
 function createSeededRandom(seed: number) {
-  const states = new Map<string, number>()
-  return (stream: string): number => {
-    const before = states.get(stream) ?? createHash('sha256').update(`${seed}:${stream}`).digest().readInt32LE(0)
-    const state = (before + 0x6d2b79f5) | 0
-    states.set(stream, state)
-    let t = Math.imul(state ^ (state >>> 15), 1 | state)
-    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t
-    return ((t ^ (t >>> 14)) >>> 0) / 4294967296
+  const sequences = new Map<string, SeededRandom>()
+  return (name: string): number => {
+    const sequence = sequences.get(name) ?? new SeededRandom(`${seed}:${name}`)
+    sequences.set(name, sequence)
+    return sequence.next()
   }
 }
 

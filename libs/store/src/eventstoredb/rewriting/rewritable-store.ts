@@ -97,7 +97,11 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     while (mayHaveMore && remaining > 0) {
       const requestedCount = remaining
       let receivedCount = 0
-      const options = { after: position, prefixes: prefixes && overlay.toServerPrefixes(prefixes), limit: finiteOrUndefined(requestedCount) }
+      const options = {
+        after: position,
+        prefixes: prefixes && overlay.toServerPrefixes(prefixes),
+        limit: finiteOrUndefined(requestedCount),
+      }
       for await (const serverEvent of store.readAll(options)) {
         receivedCount += 1
         position = serverEvent.position
