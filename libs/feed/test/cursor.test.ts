@@ -1,7 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createNonRoomEvent, ledgerStreamName, type EventStore, type RecordedEvent } from '#store'
+import {
+  createNonRoomEvent,
+  decryptCursor,
+  encryptCursor,
+  ledgerStreamName,
+  rewriteCursor,
+  type EventStore,
+  type RecordedEvent,
+} from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
@@ -156,3 +164,27 @@ const getRecordingTime = ({ metadata }: RecordedEvent) => metadata['recordedAt']
 /** Reads a page that ends with the event at this index. */
 const readPageThrough = async (feed: ReturnType<typeof createFeed>, index: number) =>
   feed.readPage({ from: await locateOrThrow(feed, 'start'), filter: {}, limit: index + 1, waitMs: 0, signal: new AbortController().signal })
+
+describe('the cursor of an on-air event', () => {
+  const createSeatedLedger = async () => {
+    const ledger = await createLedger(['live_ann', 1])
+    await appendEvents(ledger.store, 'onAir-live_ann', buildEvent('SeatsChanged'))
+    return { ...ledger, place: await locateOrThrow(ledger.feed, 'now') }
+  }
+
+  it('keeps its first 24 characters when the room is renamed', async () => {
+    const { store, place } = await createSeatedLedger()
+    const renamed = await copyLedger(store, (event) => ({ ...event, stream: event.stream.replace('ann', 'erased:1') }))
+    const { cursor } = await locateOrThrow(renamed.feed, 'now')
+    expect(decodeFeedCursor(cursor)?.stream).toBe('onAir-live_erased:1')
+    expect(cursor.slice(0, 24)).toBe(place.cursor.slice(0, 24))
+  })
+
+  it('stays valid in the fully encrypted form that release 98f1241 issued', async () => {
+    const { feed, place } = await createSeatedLedger()
+    // Everything after the first `@` is encrypted as a whole.
+    const releasedCursor = encryptCursor(`0@${decryptCursor(place.cursor)}`).slice('0-'.length)
+    expect(await locateOrThrow(feed, releasedCursor)).toEqual(place)
+    expect(rewriteCursor(releasedCursor, (plaintext) => plaintext)).toBe(releasedCursor)
+  })
+})

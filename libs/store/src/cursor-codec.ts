@@ -55,15 +55,16 @@ const createCursorCipher = (secret: string): CursorCipher => {
 
   return {
     encrypt: (plaintext) => {
-      // In a stream cursor such as `7@room-a`, only the stream name is secret.
-      const [numbers] = /^[\d.]+(?=@)/.exec(plaintext) ?? []
+      // In a stream cursor such as `7@room-a`, only the stream name is secret. The numbers stay readable, so that the start of the
+      // cursor does not change when its room is renamed. The letter `a` marks the revision of an on-air event.
+      const [numbers] = /^[\d.]+(?:\.a\d+)?(?=@)/.exec(plaintext) ?? []
       if (numbers === undefined) {
         return wrap(plaintext)
       }
       return `${numbers.replaceAll('.', '_')}-${wrapStreamName(plaintext.slice(numbers.length + 1))}`
     },
     decrypt: (cursor) => {
-      const [, numbers, ciphertext = cursor] = /^([\d_]+)-(.+)$/.exec(cursor) ?? []
+      const [, numbers, ciphertext = cursor] = /^([\d_]+(?:_a\d+)?)-(.+)$/.exec(cursor) ?? []
       const plaintext = ciphertextPattern.test(ciphertext) ? unwrap(ciphertext) : undefined
       if (numbers === undefined || plaintext === undefined) {
         return plaintext
@@ -125,7 +126,7 @@ export const decodeListCursor = <const Kinds extends readonly ValueKind[]>(
 }
 
 /** Checks whether a string has the format of an encrypted stream cursor, from this ledger or any other. */
-export const isEncryptedStreamCursor = (value: string): boolean => /^[\d_]+-s[\w-]{22,}$/.test(value)
+export const isEncryptedStreamCursor = (value: string): boolean => /^[\d_]+(?:_a\d+)?-s[\w-]{22,}$/.test(value)
 
 /**
  * Changes the plaintext inside a stored cursor.
@@ -136,7 +137,8 @@ export const isEncryptedStreamCursor = (value: string): boolean => /^[\d_]+-s[\w
 export const rewriteCursor = (value: string, transform: (plaintext: string) => string): string | undefined => {
   const decrypted = decryptWithAnyCipher(value)
   if (decrypted) {
-    return decrypted.encrypt(transform(decrypted.plaintext))
+    const newPlaintext = transform(decrypted.plaintext)
+    return newPlaintext === decrypted.plaintext ? value : decrypted.encrypt(newPlaintext)
   }
   const plaintext = decodeLegacyCursor(value)
   // An ordinary word can happen to be valid base64url, so also check that the decoded text looks like a cursor.

@@ -36,6 +36,7 @@ export class ErasureSync {
   /** True if the read models were empty at startup, in which case they cannot contain previously erased data. */
   private readonly startedEmpty: boolean
   private readonly pollTask: PeriodicTask
+  private onPoll: () => Promise<void> = async () => undefined
   private onErasureApplied: () => void = () => undefined
 
   /** The log position of the most recent event rewrite (caused by an erasure) that this instance has seen. */
@@ -86,12 +87,14 @@ export class ErasureSync {
   /**
    * Polls once, and then in the background. Call it before the service accepts requests.
    * @param onErasureApplied Called after the caches have been cleared for a newly found erasure.
+   * @param onPoll Reads other state that instances share, as part of each poll.
    * @throws StoreUnavailableError
    */
-  async start(onErasureApplied: () => void): Promise<void> {
+  async start(onErasureApplied: () => void, onPoll = this.onPoll): Promise<void> {
     if (!this.isEnabled) {
       return
     }
+    this.onPoll = onPoll
     this.onErasureApplied = onErasureApplied
     if (this.startedEmpty) {
       this.lastRewrite = await this.store.syncRewrites!()
@@ -137,6 +140,7 @@ export class ErasureSync {
       this.isCatchingUp = true
       this.caughtUp = this.catchUpTo(position)
     }
+    await this.onPoll()
     this.lastPolledAt = startedAt
     this.isStoreUnavailable = false
   }

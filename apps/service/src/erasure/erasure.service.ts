@@ -24,7 +24,7 @@ export class ErasureService {
 
   /** Applies erasures made by other instances, and completes any erasure or retention run that was interrupted by a crash. */
   async resume(): Promise<void> {
-    await this.erasureSync.start(() => void this.reloadAfterErasure())
+    await this.erasureSync.start(() => void this.reloadAfterErasure(), this.retention.refresh)
     await this.erasures.resume()
     await this.retention.resume()
   }

@@ -72,12 +72,12 @@ export class RetentionBatchRunner {
    * Runs one retention batch.
    * @param readExpired Returns the expired events. It is called again if another instance rewrites the same events first.
    */
-  async run(type: BatchType, readExpired: () => Promise<readonly ExpiredEvent[]>): Promise<void> {
+  async run(type: BatchType, cutoff: string, readExpired: () => Promise<readonly ExpiredEvent[]>): Promise<void> {
     const { store, stamp, derivedFiles, onRewritten } = this.#deps
     const erasureId = randomUUID()
     this.#unfinishedBatchId = erasureId
     // Append a marker first, because the last event in the log cannot be rewritten.
-    await store.append(erasureJournalStream, [createNonRoomEvent(type, { erasureId }, stamp.now())], 'any')
+    await store.append(erasureJournalStream, [createNonRoomEvent(type, { erasureId, before: cutoff }, stamp.now())], 'any')
     const changes = await rewriteWithRetry(store, async () => (await readExpired()).map((expired) => toReplacement(erasureId, expired)))
     if (changes.length > 0) {
       this.#needsCompaction = true

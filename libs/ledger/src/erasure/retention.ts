@@ -15,6 +15,7 @@ import {
 } from './expired-data.js'
 import { readWholeStream } from './own-events.js'
 import { expiredOnAirStreamSuffix, RetentionBatchRunner, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
+import { RetentionCutoffTracker } from './retention-cutoff.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
 interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDeps, 'logger' | 'retryPolicy'> {
@@ -52,7 +53,12 @@ export const createRetentionService = (deps: RetentionDeps) => {
   const batches = new RetentionBatchRunner(deps)
   const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
   const stopping = new AbortController()
-  const resume = (): Promise<void> => withRewriteLock(store, () => batches.finishInterrupted())
+  const cutoffs = new RetentionCutoffTracker(store, days)
+  const resume = async (): Promise<void> => {
+    await cutoffs.refresh()
+    await withRewriteLock(store, () => batches.finishInterrupted())
+  }
+  const runBatch: RetentionBatchRunner['run'] = (type, before, read) => batches.run(type, before, () => cutoffs.refresh().then(read))
 
   /** Returns the events of an expired room. Returns an empty array if the room has been used since the cutoff or has an open operation. */
   const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
@@ -89,7 +95,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
     if (roomIds.length === 0) {
       return
     }
-    await batches.run('RoomsEmptied', async () => {
+    await runBatch('RoomsEmptied', before, async () => {
       const expiredEvents: ExpiredEvent[] = []
       for (const roomId of roomIds) {
         // The events move to a stream with a random name, because the room ID may identify a person.
@@ -133,7 +139,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
   const emptyLives = async (streams: readonly string[], before: string): Promise<void> => {
     for (let from = 0; from < streams.length && !stopping.signal.aborted; from += roomsWithLivesPerBatch) {
       const batchStreams = streams.slice(from, from + roomsWithLivesPerBatch)
-      await withRewriteLock(store, () => batches.run('EventsEmptied', () => readExpiredLives(batchStreams, before)))
+      await withRewriteLock(store, () => runBatch('EventsEmptied', before, () => readExpiredLives(batchStreams, before)))
     }
   }
 
@@ -146,7 +152,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
         return
       }
       const readBatch = async () => (await readAfter(after, callbacksPerBatch)).map((event) => ({ event }))
-      await withRewriteLock(store, () => batches.run('EventsEmptied', readBatch))
+      await withRewriteLock(store, () => runBatch('EventsEmptied', before, readBatch))
       after = firstExpired.position
     }
   }
@@ -221,6 +227,10 @@ export const createRetentionService = (deps: RetentionDeps) => {
   return {
     /** Returns null if retention is disabled and rooms are stored indefinitely. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms: batches.emptiedRooms }),
+    /** Returns the latest cutoff at which any instance or release has emptied data, or undefined if none has. It does not read the store. */
+    expiredBefore: (): string | undefined => cutoffs.latest,
+    /** Updates `expiredBefore` with the work of other instances. @throws StoreUnavailableError */
+    refresh: (): Promise<void> => cutoffs.refresh(),
     /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailableError */
     resume,
     start: (): void => task.start(),

@@ -1,0 +1,39 @@
+import { KeyedMutex } from '#async'
+import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
+import { erasureJournalStream } from './erasure-journal.js'
+import { getRetentionCutoff } from './expired-data.js'
+
+/** Tracks the latest retention cutoff that has emptied anything. Each batch writes its cutoff to the journal before it changes an event. */
+export class RetentionCutoffTracker {
+  readonly #log: EventLog
+  readonly #days: number
+  readonly #mutex = new KeyedMutex()
+  #nextRevision = 0
+  #latest: string | undefined
+
+  /** @param days The current retention period, or 0 if there is none. */
+  constructor(log: EventLog, days: number) {
+    this.#log = log
+    this.#days = days
+  }
+
+  get latest(): string | undefined {
+    return this.#latest
+  }
+
+  /** @throws StoreUnavailableError */
+  refresh(): Promise<void> {
+    return this.#mutex.runExclusive('refresh', async () => {
+      for await (const event of withoutForeignEvents(this.#log).readStream(erasureJournalStream, { from: this.#nextRevision })) {
+        if (event.type !== 'ErasureBegun' && this.#getCutoff(event) > (this.#latest ?? '')) {
+          this.#latest = this.#getCutoff(event)
+        }
+        this.#nextRevision = event.revision + 1
+      }
+    })
+  }
+
+  #getCutoff({ data, metadata }: RecordedEvent): string {
+    return typeof data['before'] === 'string' ? data['before'] : getRetentionCutoff(String(metadata['recordedAt']), this.#days || 1)
+  }
+}
