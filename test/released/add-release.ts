@@ -1,12 +1,13 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
 import { runReleaseScenario } from './scenario.js'
 import { eraseAccountAndAddExpiredRoom, waitForRetention } from './erased-data.js'
+import { describeModuleExports } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
 
 /**
@@ -75,9 +76,23 @@ const stopRelease = async (): Promise<void> => {
   await sleep(500)
 }
 
+/** Restores a fresh backup, which leaves a restore record in the ledger. Only the restored directory goes into the fixture. */
+const backUpAndRestore = (): void => {
+  for (const args of [
+    ['backup', 'backup'],
+    ['restore', 'backup', '--reason', 'Restore drill'],
+  ]) {
+    execFileSync(node, [main, ...args], { cwd: workingDirectory, env })
+  }
+  for (const name of readdirSync(workingDirectory).filter((entry) => entry !== env.DATA_DIR)) {
+    rmSync(join(workingDirectory, name), { recursive: true })
+  }
+}
+
 try {
   await eraseAccountAndAddExpiredRoom(await startRelease())
   await stopRelease()
+  backUpAndRestore()
 
   // Retention runs at startup.
   const { url, sandbox, key } = await startRelease()
@@ -91,7 +106,11 @@ try {
   await stopRelease()
 
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))
-  const publicInterface = { settings: readSettingNames(), commands: readCommands(), metrics, schemas }
+  const moduleExports = describeModuleExports(
+    await import(join(checkout, 'libs/client/src/index.ts')),
+    await import(join(checkout, 'libs/live-engine/src/sdk/index.ts')),
+  )
+  const publicInterface = { settings: readSettingNames(), commands: readCommands(), metrics, schemas, moduleExports }
   const files = { ...scenarioFiles, 'openapi.json': JSON.stringify(openApi), 'offered.json': JSON.stringify(publicInterface) }
   for (const [name, content] of Object.entries(files)) {
     writeFileSync(join(workingDirectory, name), content)

@@ -1,4 +1,5 @@
 import { eventually } from '../support/eventually.js'
+import { buildMemberCallback, buildSeatsCallback } from '../support/on-air-steps.js'
 
 /** A running release, with an API key that has every scope. */
 interface ReleaseApi {
@@ -9,6 +10,8 @@ interface ReleaseApi {
 export const erasedAccount = 'erased-host'
 /** A room that is old enough for `RETENTION_DAYS=30` to empty it. */
 export const expiredRoomId = 'last-years-show'
+/** A room with on-air events that neither the erasure nor retention changes. */
+export const onAirRoomId = 'duet'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
@@ -22,7 +25,7 @@ const call = async <Body>({ url, key }: ReleaseApi, path: string, body?: object)
   return (await response.json()) as Body
 }
 
-/** Builds the import lines for a two-hour broadcast whose ownership changes from `owner` to ben halfway through. */
+/** Builds the import lines for a two-hour broadcast whose ownership changes from `owner` to ben halfway through. Both are on air. */
 const buildBroadcastLines = (roomId: string, owner: string, daysAgo: number): string[] => {
   const startedAt = Date.now() - daysAgo * dayMs
   const buildLine = (command: string, hour: number, fields: object): string =>
@@ -34,6 +37,9 @@ const buildBroadcastLines = (roomId: string, owner: string, daysAgo: number): st
     })
   return [
     buildLine('CreateRoom', 0, { RoomInfo: { RoomId: roomId, RoomName: 'Evening show', RoomType: 'Live', Owner_Account: owner } }),
+    JSON.stringify(buildSeatsCallback(roomId, { 0: owner }, startedAt + 1000)),
+    JSON.stringify(buildSeatsCallback(roomId, { 1: 'ben' }, startedAt + hourMs / 4)),
+    JSON.stringify(buildMemberCallback(roomId, 'Leave', [owner], startedAt + 1.5 * hourMs)),
     buildLine('ChangeOwner', 1, { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: 'ben' }),
     buildLine('DestroyRoom', 2, { RoomId: roomId, EventType: 'DestroyByUser', Statistic: { TotalViewers: 40, TotalGiftCoins: 900 } }),
   ]
@@ -41,7 +47,11 @@ const buildBroadcastLines = (roomId: string, owner: string, daysAgo: number): st
 
 /** Erases an account, and imports a room that retention empties at the next startup. */
 export const eraseAccountAndAddExpiredRoom = async (release: ReleaseApi): Promise<void> => {
-  const lines = [...buildBroadcastLines(`live_${erasedAccount}`, erasedAccount, 3), ...buildBroadcastLines(expiredRoomId, 'anna', 400)]
+  const lines = [
+    ...buildBroadcastLines(`live_${erasedAccount}`, erasedAccount, 3),
+    ...buildBroadcastLines(expiredRoomId, 'anna', 400),
+    ...buildBroadcastLines(onAirRoomId, 'carla', 2),
+  ]
   await call(release, '/v1/callbacks/import', { lines })
   await call(release, '/v1/erasures', { account: erasedAccount, reason: 'Request 17' })
   await eventually(

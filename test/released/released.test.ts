@@ -10,6 +10,8 @@ import { startService, type RunningService } from '../../apps/service/src/startu
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { verifyConsistencyProof } from '#audit/verify'
 import { readSettings, SettingsError } from '#platform/settings'
+import * as client from '../../libs/client/src/index.js'
+import * as liveEngine from '../../libs/live-engine/src/sdk/index.js'
 import { eventually } from '../support/eventually.js'
 import { findFilesContaining } from '../support/file-search.js'
 import type { RecordedResponse } from './scenario.js'
@@ -25,6 +27,7 @@ import {
 } from './compare.js'
 import type { Command, Metric, Schema } from './compare.js'
 import { erasedAccount, expiredRoomId } from './erased-data.js'
+import { describeModuleExports, type ModuleExports } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
 
 interface PublicInterface {
@@ -32,6 +35,8 @@ interface PublicInterface {
   readonly commands: Readonly<Record<string, Command>>
   readonly metrics: Readonly<Record<string, Metric>>
   readonly schemas: Readonly<Record<string, Schema>>
+  /** Absent in releases without `room-ledger/client`. */
+  readonly moduleExports?: ModuleExports
 }
 
 /** Differences that correct a wrong result in a release. Add an entry only for such a correction. */
@@ -131,6 +136,13 @@ describe.each(releases)('the public interface of release $release', ({ release, 
     expect(findMissing(offered.settings, listCurrentSettings())).toEqual([])
   })
 })
+
+it.each(releases.filter(({ offered }) => offered.moduleExports))(
+  'the published modules still have every export and client method of release $release',
+  ({ offered }) => {
+    expect(describeModuleExports(client, liveEngine)).toMatchObject(offered.moduleExports!)
+  },
+)
 
 describe('the backward compatibility check', () => {
   const { offered, read } = releases.at(-1)!
@@ -240,10 +252,15 @@ describe.each(releases)('the service, on a data directory from release $release'
   }
 
   it('returns the same data as the old release for the same API requests', async () => {
+    // The durations of a live broadcast count up to now, so only their shape is compared.
+    const maskLiveDurations = (_: string, value: Record<string, unknown> | null): unknown =>
+      value?.['status'] === 'live'
+        ? JSON.parse(JSON.stringify(value).replaceAll(/"(seconds|secondsAtLeast|onAirSeconds)":[\d.]+/g, '"$1":0'))
+        : value
     // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
     const normalize = (value: unknown): unknown =>
       JSON.parse(
-        JSON.stringify(value)
+        JSON.stringify(value, maskLiveDurations)
           .replaceAll(/http:\/\/127\.0\.0\.1:\d+/g, '')
           .replaceAll(/"(nextCursor|cursor|position|delivered)":"[^"]*"/g, '"$1":"…"')
           .replaceAll(/"(notes|remaining)":\[[^\]]*\]/g, '"$1":[]')

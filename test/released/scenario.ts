@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { onAirRoomId } from './erased-data.js'
 
 interface Release {
   readonly url: string
@@ -120,8 +121,8 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
   const page = (await sendRequest('GET', '/v1/consumers/warehouse/events?limit=5')).answer as { cursor: string }
   await sendRequest('POST', '/v1/consumers/warehouse/ack', page)
   if ('/v1/webhooks/{name}' in paths) {
-    // Nothing listens at this URL.
-    await sendRequest('PUT', '/v1/webhooks/hook', { url: 'https://127.0.0.1:9/events', from: 'now' })
+    // The webhook is paused before it has anything to deliver.
+    await sendRequest('PUT', '/v1/webhooks/hook', { url: `${sandbox}/events`, from: 'now' })
     await sendRequest('POST', '/v1/webhooks/hook/pause')
   }
   const { items: entries } = (await sendRequest('GET', '/v1/rooms/show/history')).answer as {
@@ -182,8 +183,14 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
   for (const by of ['owner', 'day', 'room']) {
     await recordResponse(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
   }
-  for (const suffix of ['', '/history', '/owners']) {
+  for (const suffix of ['', '/history', '/owners', '/on-air']) {
     await recordResponse(`/v1/rooms/live_erased%3A1${suffix}`)
+  }
+  await recordResponse(`/v1/rooms/${onAirRoomId}/on-air`)
+  const onAirFeed = '/v1/events?types=SeatsChanged,PresenceChanged'
+  const { events: onAirEvents } = (await recordResponse(onAirFeed)).answer as { events: { cursor: string }[] }
+  for (const { cursor } of onAirEvents) {
+    await recordResponse(`${onAirFeed}&limit=1&after=${encodeURIComponent(cursor)}`)
   }
   await recordResponse(`/v1/audit/anomalies?kind=${kind}`)
   await recordResponse('/v1/consumers/warehouse/events?limit=500')
