@@ -2,6 +2,7 @@ import type { RecordedEvent } from '#store'
 import {
   withPlausibleTime,
   getRoomIdOfStream,
+  isImported,
   toRoomEvent,
   type Actor,
   type OnAirReport,
@@ -82,6 +83,8 @@ export interface CloudEvent {
   readonly life?: number
   /** How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it. */
   readonly origin: Source
+  /** Present if the callback came from an imported file instead of the vendor. An import is only as trustworthy as its file. */
+  readonly imported?: boolean
   /**
    * The source of `time`: the vendor's event time, the vendor's room creation time (in whole seconds), the receipt of the callback, or a
    * reconciliation check.
@@ -140,6 +143,7 @@ export const toCloudEvent = (recorded: RecordedEvent, cursor: string, baseUrl: s
     revision: event.revision,
     ...(metadata.life !== undefined && { life: metadata.life }),
     origin: metadata.source,
+    ...(isImported(event) && { imported: true }),
     timesource: metadata.timeSource,
     authtype: toAuthType(metadata.actor),
     authid: metadata.actor?.id ?? 'unknown',

@@ -54,10 +54,11 @@ export const textSearchCondition = (text: string): SqlCondition => {
   ]
 }
 
-export const operationConditions = ({ status, roomId, requestedBy, since }: OperationFilter): readonly SqlCondition[] => [
+export const operationConditions = ({ status, roomId, requestedBy, onBehalfOf, since }: OperationFilter): readonly SqlCondition[] => [
   ...(status === undefined ? [] : statusConditions(status)),
   ...optionalCondition(roomId, 'room_id = ?'),
   ...optionalCondition(requestedBy, 'requested_by = ?'),
+  ...optionalCondition(onBehalfOf, 'on_behalf_of = ?'),
   ...optionalCondition(since, 'requested_at >= ?'),
 ]
 

@@ -4,6 +4,8 @@
  *
  * Start with `open-room-index.ts`. `indexer.ts` writes the index, `queries.ts` reads it, and `schema.ts` defines its tables.
  */
+export type * from './activity.js'
+export type * from './owner-changes.js'
 export type * from './anomalies.js'
 export type * from './broadcasts.js'
 export type { BroadcastTotals, TimeBucket } from './totals/broadcast-totals.js'

@@ -1,5 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState } from '#room'
+import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, type OwnerTrailItem, type RecordedFact, type RoomState } from '#room'
+import { createOwnerChangesWriter } from './owner-changes-writer.js'
 import type { TableWriter } from './room-change.js'
 
 /**
@@ -16,8 +17,8 @@ interface NamedOwner {
 }
 
 /**
- * Maintains the `ownerships` and `named_owners` tables. An event typically changes only one or two of a room's ownership periods, so only
- * the changed rows are written.
+ * Maintains the `ownerships`, `named_owners`, and `owner_changes` tables. An event typically changes only one or two of a room's ownership
+ * periods, so only the changed rows are written.
  */
 export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
@@ -30,12 +31,16 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
-  return ({ roomId, state, previous }) => {
+  const writeOwnerChanges = createOwnerChangesWriter(db)
+  return (change) => {
+    const { roomId, state, previous } = change
     if (previous && !mayChangeOwnerships(previous, state)) {
       return
     }
-    const before = previous && toRows(roomId, previous)
-    const { ownerships, named: namedOwners } = toRows(roomId, state)
+    const trail = { before: previous ? getOwnerTrailItems(previous) : [], after: getOwnerTrailItems(state) }
+    writeOwnerChanges(change, trail)
+    const before = previous && toRows(roomId, previous, trail.before)
+    const { ownerships, named: namedOwners } = toRows(roomId, state, trail.after)
     for (const [key, { account, since, eventId }] of before?.ownerships ?? []) {
       if (!ownerships.has(key)) {
         deleteOwnership.run(account, since, roomId, eventId)
@@ -56,7 +61,7 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   }
 }
 
-const toRows = (roomId: string, state: RoomState) => {
+const toRows = (roomId: string, state: RoomState, trail: readonly OwnerTrailItem[]) => {
   const ownerships = new Map<string, Readonly<Record<'account' | 'since' | 'eventId' | 'view', string>>>()
   const namedOwners = new Map<string, NamedOwner>()
   for (const fact of state.facts) {
@@ -69,7 +74,7 @@ const toRows = (roomId: string, state: RoomState) => {
       }
     }
   }
-  for (const { account, ...ownership } of getRoomOwnerships(roomId, state)) {
+  for (const { account, ...ownership } of trail.map((item) => toAccountOwnership(roomId, item))) {
     const { eventId, since, sinceWithin, until, untilWithin } = ownership
     ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
     const owner = namedOwners.get(account)!

@@ -1,10 +1,12 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
 import type { Operation, Ownership, PointInTimeFilter } from '#room'
 import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary, UnreportedChange } from './query-types.js'
+import { buildActivityQuery, type ActivityFilter, type ActivityItem } from './activity.js'
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
 import { createOnAirReader } from './on-air-reader.js'
+import { buildOwnerChangesQuery, type IndexedOwnerChange, type OwnerChangeFilter } from './owner-changes.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
 import { createParticipantReader } from './participants.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
@@ -108,6 +110,8 @@ export const createIndexQueries = (db: DatabaseSync) => {
     /** Returns a random active room, or undefined if there is none. */
     randomActiveRoom: (): string | undefined =>
       toRoomIds(selectActiveAtOffset.all(Math.floor(Math.random() * Number(countAllActive.get()?.['n']))))[0],
+    listOwnerChanges: (query: OwnerChangeFilter & PageRequest) => readPage<IndexedOwnerChange>(db, query, buildOwnerChangesQuery(query)),
+    listActivity: (query: ActivityFilter & PageRequest) => readPage<ActivityItem>(db, query, buildActivityQuery(query)),
     /** Lists the periods in which an account owned a room, newest first. Periods with an unknown start time come last. */
     ownerships: (account: string, page: PageRequest) =>
       readPage<Ownership>(db, page, { table: 'ownerships', where: [['account = ?', account]], ...ownershipOrder }),

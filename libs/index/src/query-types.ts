@@ -22,6 +22,7 @@ export interface OperationFilter {
   readonly status?: readonly OperationStatus[]
   readonly roomId?: string
   readonly requestedBy?: string
+  readonly onBehalfOf?: string
   /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string
 }
@@ -57,7 +58,7 @@ export interface RoomSearchResult extends Pick<RoomView, 'roomId' | 'owner' | 's
 }
 
 /**
- * An account that owns or has owned a room.
+ * An account that has owned or changed a room, a credential that sent a command, or a person for whom a command was sent.
  * @schemaName FoundAccount
  */
 export interface AccountSearchResult {

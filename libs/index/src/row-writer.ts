@@ -1,5 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
+import { createActivityWriter } from './activity-writer.js'
 import { createAnomaliesWriter } from './anomalies-writer.js'
 import type { BroadcastsWriter } from './broadcasts-writer.js'
 import { normalizeForSearch } from './filters.js'
@@ -10,7 +11,14 @@ import { perRoomTables } from './schema.js'
 
 /** Writes and removes all rows of a room. Call its methods inside a transaction. */
 export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) => {
-  const writers = [createRoomsWriter, createOperationsWriter, createOwnersWriter, createReconciliationWriter, createAnomaliesWriter]
+  const writers = [
+    createRoomsWriter,
+    createOperationsWriter,
+    createOwnersWriter,
+    createActivityWriter,
+    createReconciliationWriter,
+    createAnomaliesWriter,
+  ]
     .map((create) => create(db))
     .concat(broadcasts.write)
   const upsertLastCallback = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
@@ -95,14 +103,17 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
 }
 
 const createOperationsWriter = (db: DatabaseSync): TableWriter => {
-  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?)')
+  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
   return ({ state, previous }) => {
     for (const [index, operation] of state.operations.entries()) {
       if (previous?.operations[index] === operation) {
         continue
       }
-      const { operationId, roomId, status, requestedBy, requestedAt } = operation
-      insertRow.run(operationId, roomId, status, Number(isOperationOpen(operation)), requestedBy.id, requestedAt, JSON.stringify(operation))
+      const { operationId, roomId, status, requestedBy, requestedAt, reason } = operation
+      const isOpen = Number(isOperationOpen(operation))
+      const { id: credentialId, onBehalfOf = null } = requestedBy
+      const foldedReason = reason && normalizeForSearch(reason)
+      insertRow.run(operationId, roomId, status, isOpen, credentialId, requestedAt, onBehalfOf, foldedReason, JSON.stringify(operation))
     }
   }
 }

@@ -37,18 +37,42 @@ const tables = `
 
   CREATE TABLE operations (
     operation_id TEXT PRIMARY KEY, room_id TEXT NOT NULL, status TEXT NOT NULL, is_open INTEGER NOT NULL, requested_by TEXT NOT NULL,
-    requested_at TEXT NOT NULL, view TEXT NOT NULL
+    requested_at TEXT NOT NULL, on_behalf_of TEXT, folded_reason TEXT, view TEXT NOT NULL
   ) STRICT;
   CREATE INDEX operations_by_time ON operations (requested_at, operation_id);
   CREATE INDEX operations_of_room ON operations (room_id, requested_at, operation_id);
   CREATE INDEX operations_of_status ON operations (status, requested_at, operation_id);
   CREATE INDEX operations_of_requester ON operations (requested_by, requested_at, operation_id);
+  CREATE INDEX operations_on_behalf_of ON operations (on_behalf_of, requested_at, operation_id) WHERE on_behalf_of IS NOT NULL;
+  CREATE INDEX operation_reasons ON operations (requested_at, folded_reason) WHERE folded_reason IS NOT NULL;
   CREATE INDEX open_operations ON operations (requested_at, operation_id) WHERE is_open = 1;
 
   CREATE TABLE ownerships (
     account TEXT NOT NULL, since TEXT NOT NULL, room_id TEXT NOT NULL, event_id TEXT NOT NULL, view TEXT NOT NULL,
     PRIMARY KEY (account, since, room_id, event_id)
   ) STRICT, WITHOUT ROWID;
+
+  CREATE TABLE owner_changes (
+    room_id TEXT NOT NULL, at TEXT NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, from_account TEXT, to_account TEXT NOT NULL,
+    actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, view TEXT NOT NULL, PRIMARY KEY (room_id, at, sequence)
+  ) STRICT;
+  CREATE INDEX owner_changes_by_time ON owner_changes (at, room_id, sequence);
+  CREATE INDEX owner_changes_from ON owner_changes (from_account, at, room_id, sequence);
+  CREATE INDEX owner_changes_to ON owner_changes (to_account, at, room_id, sequence);
+  CREATE INDEX owner_changes_of_actor ON owner_changes (actor, at, room_id, sequence);
+  CREATE INDEX owner_changes_of_requester ON owner_changes (requested_by, at, room_id, sequence) WHERE requested_by IS NOT NULL;
+  CREATE INDEX owner_changes_on_behalf_of ON owner_changes (on_behalf_of, at, room_id, sequence) WHERE on_behalf_of IS NOT NULL;
+
+  CREATE TABLE actions (
+    room_id TEXT, revision INTEGER, person TEXT, at TEXT NOT NULL, role TEXT NOT NULL, type TEXT NOT NULL, event_id TEXT NOT NULL,
+    operation_id TEXT, is_imported INTEGER NOT NULL, PRIMARY KEY (room_id, revision, person)
+  ) STRICT, WITHOUT ROWID;
+  CREATE INDEX actions_of_person ON actions (person, at, room_id, revision);
+  CREATE TABLE people (person TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
+  CREATE TRIGGER remove_person_without_actions AFTER DELETE ON actions
+  WHEN NOT EXISTS (SELECT 1 FROM actions WHERE person = old.person) BEGIN
+    DELETE FROM people WHERE person = old.person;
+  END;
 
   CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
   CREATE TABLE broadcast_figures (
@@ -110,12 +134,14 @@ export const perRoomTables = [
   'unreported_changes',
   'operations',
   'ownerships',
+  'owner_changes',
+  'actions',
   'named_owners',
   'anomalies',
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 23, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 24, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { RoomView } from '#room'
+import type { Operation, RoomView } from '#room'
 import type { SearchResults } from './query-types.js'
 import { textSearchCondition, normalizeForSearch } from './filters.js'
 import { parseViewColumn } from './paging.js'
@@ -19,9 +19,22 @@ export const createSearchQueries = (db: DatabaseSync) => {
   const searchActiveRooms = db.prepare(searchRoomsSql('active'))
   const searchDestroyedRooms = db.prepare(searchRoomsSql('destroyed'))
   const searchAccounts = db.prepare(searchAccountsSql)
-  const selectExactAccount = db.prepare('SELECT account FROM named_owners WHERE account = ? LIMIT 1')
+  const searchPeople = db.prepare('SELECT person AS account FROM people WHERE instr(person, ?) OR instr(upper(person), ?) LIMIT ?')
+  const selectExactAccount = db.prepare(
+    'SELECT account FROM named_owners WHERE account = :text UNION ALL SELECT person FROM people WHERE person = :text LIMIT 1',
+  )
+  const searchReasons = db.prepare(
+    `SELECT operation_id AS operationId, room_id AS roomId FROM operations INDEXED BY operation_reasons
+     WHERE folded_reason IS NOT NULL AND instr(folded_reason, ?) ORDER BY requested_at DESC LIMIT ?`,
+  )
   const countOwnedRooms = db.prepare(`SELECT count(*) AS n FROM rooms WHERE owner = ? AND status = 'active'`)
   return {
+    isKnownRoom: (roomId: string): boolean => selectView.get(roomId) !== undefined,
+    /** Returns true if an event names this exact ID as an owner, an actor, a requester, or an `On-Behalf-Of` value. */
+    isKnownPerson: (text: string): boolean => selectExactAccount.get({ text }) !== undefined,
+    /** Returns the newest operations whose reason contains the text, such as a ticket number. */
+    searchReasons: (text: string, limit: number) =>
+      searchReasons.all(normalizeForSearch(text), limit) as unknown as readonly Pick<Operation, 'operationId' | 'roomId'>[],
     /** Returns up to `limit` rooms and up to `limit` accounts. */
     search: (text: string, limit: number): SearchResults => {
       const [, ...values] = textSearchCondition(text)
@@ -34,9 +47,8 @@ export const createSearchQueries = (db: DatabaseSync) => {
         }
       }
       const rooms = [...roomIds].flatMap((roomId) => selectView.all(roomId).map(parseViewColumn<RoomView>))
-      const matchingAccounts = [...selectExactAccount.all(text), ...searchAccounts.all(text, normalizeForSearch(text), limit)].map((row) =>
-        String(row['account']),
-      )
+      const partialMatches = [searchAccounts, searchPeople].flatMap((statement) => statement.all(text, normalizeForSearch(text), limit))
+      const matchingAccounts = [...selectExactAccount.all({ text }), ...partialMatches].map((row) => String(row['account']))
       return {
         rooms: rooms.slice(0, limit).map(({ roomId, owner, status, info }) => ({ roomId, roomName: info.roomName ?? null, owner, status })),
         accounts: [...new Set(matchingAccounts)]

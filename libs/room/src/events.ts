@@ -289,7 +289,7 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   /** True for an older event whose ID was derived from the callback's raw bytes instead of its parsed content. Set by `toInMemoryFact`. */
   readonly knownByBytes?: boolean
   /** Set by `toInMemoryFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
-  readonly backfilled?: { readonly receivedAt?: string }
+  readonly backfilled?: { readonly receivedAt?: string; readonly isImported?: boolean }
   /** True if the vendor rejected the request because the room does not exist. Set by `readRoomEvents`. */
   readonly deniesRoom?: boolean
 }
@@ -308,6 +308,10 @@ export const factTypes = [
 const factTypeSet = new Set<string>(factTypes)
 
 export const isFact = (event: { readonly type: string }): event is RecordedFact => factTypeSet.has(event.type)
+
+/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
+export const isImported = ({ metadata, backfilled }: Pick<RoomEvent, 'metadata' | 'backfilled'>): boolean =>
+  backfilled?.isImported ?? metadata.callback?.receivedFrom === 'import'
 
 /** The schema version of `data` in newly written events. */
 export const currentSchemaVersion = 1

@@ -32,6 +32,7 @@ export * from './observation.js'
 export * from './as-of.js'
 export * from './history.js'
 export * from './owner-trail.js'
+export * from './owner-changes.js'
 export * from './unreported-changes.js'
 export * from './owner-lookup.js'
 // Flags for room lists, and anomalies for auditors.

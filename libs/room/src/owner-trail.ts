@@ -12,7 +12,7 @@ import {
   type FieldValuePeriod,
 } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
-import type { Actor, RecordedFact, Requester } from './events.js'
+import { isImported, type Actor, type RecordedFact, type Requester } from './events.js'
 import type { RoomState, TimeBounds } from './room-state.js'
 import {
   buildRoomTimeline,
@@ -33,7 +33,8 @@ export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
   const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata
   const { revision } = fact
   const cause = fact.type === 'RoomDestroyed' ? { cause: fact.data.cause } : {}
-  return { ...summarizeFact(fact), revision, occurredAfter, claimedAt, recordedAt, actor, operationId, attribution, ...cause }
+  const imported = isImported(fact) || undefined
+  return { ...summarizeFact(fact), revision, occurredAfter, claimedAt, recordedAt, actor, operationId, attribution, imported, ...cause }
 }
 
 /**
@@ -111,15 +112,18 @@ export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[],
 export const getOwnerTrailAsOf = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
   at === undefined ? items : items.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
 
+/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
+export const getOwnerTrailItems = (
+  { facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
+  asOf: PointInTimeFilter = {},
+): readonly OwnerTrailItem[] => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items
+
 /** Returns one ownership period for each item in a room's owner trail. */
 export const getRoomOwnerships = (
   roomId: string,
-  { facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
+  state: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
   asOf: PointInTimeFilter = {},
-): readonly AccountOwnership[] =>
-  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items.map((item) =>
-    toAccountOwnership(roomId, item),
-  )
+): readonly AccountOwnership[] => getOwnerTrailItems(state, asOf).map((item) => toAccountOwnership(roomId, item))
 
 export const toAccountOwnership = (roomId: string, item: OwnerTrailItem): AccountOwnership => {
   const { to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link } = item
@@ -157,7 +161,7 @@ const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
-  const { timeSource, occurredAfter, claimedAt, source, eventId, recordedAt, revision } = reportedBy.fact
+  const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact
   const isInferred = link === 'inferred'
   const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact
   return {
@@ -173,6 +177,7 @@ const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntr
     claimedAt,
     actor,
     source,
+    imported,
     operationId,
     attribution,
     eventId,

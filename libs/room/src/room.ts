@@ -118,6 +118,7 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
   const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
   const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
+  const isImported = receivedFrom === 'import'
   return {
     id,
     type,
@@ -125,7 +126,7 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
     revision,
     metadata: { occurredAt, recordedAt, timeSource, claimedAt, occurredAfter, source, actor, operationId, attribution, erasure },
     knownByBytes: (callback && callback.contentSha256 === undefined) || undefined,
-    backfilled: receivedAt !== undefined || receivedFrom === 'import' ? { receivedAt } : undefined,
+    backfilled: receivedAt !== undefined || isImported ? { receivedAt, isImported } : undefined,
   } as RecordedFact
 }
 

@@ -24,6 +24,8 @@ export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occ
 export interface RoomProjectionEntry
   extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
+  /** Present if the event came from an imported file. An import is only as trustworthy as its file. */
+  readonly imported?: true
 }
 
 /** An event with its position in the room's timeline. */

@@ -26,6 +26,9 @@ const erasedPlaceholder = '[unknown]'
 /** Matches parameter names that look like secrets. Their values are redacted, because the access log is permanent. */
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
+/** The cursors of these lists encode a room ID, which an erasure could not find in the access log. */
+const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity', '/v1/audit/anomalies']
+
 /** Builds the access log entry for a request. The entry has a bounded size and contains no secrets. */
 export const describeAccess = ({ method, url, routeOptions, query, headers }: AuthenticatedRequest): AccessDescription => {
   const bearerToken = /^Bearer +(\S+)/i.exec(headers.authorization ?? '')?.[1]
@@ -36,7 +39,8 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
   const allParameters = Object.entries(query as Readonly<Record<string, unknown>>)
   const parameters = allParameters.slice(0, maxParameters).map(([name, rawValue]) => {
     const value = String(rawValue)
-    return { name, value: isSecret(name, value) ? redactedPlaceholder : value }
+    const encodesRoomId = name === 'cursor' && routesWithRoomInCursor.includes(routeOptions.url ?? '')
+    return { name, value: isSecret(name, value) || encodesRoomId ? redactedPlaceholder : value }
   })
   const isTruncated =
     path.length > maxLength.path ||

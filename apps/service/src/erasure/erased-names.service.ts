@@ -30,6 +30,9 @@ export class ErasedIdentifierDetector {
       return this.auditLog.indexOf(value) === undefined
     }
     if (parameter === 'by' || parameter === 'onBehalfOf') {
+      if (this.roomIndex.isKnownPerson(value)) {
+        return false
+      }
       const page = await accessLog.list({ [parameter]: value, automatic: true, limit: 1 })
       return !('items' in page) || page.items.length === 0
     }
@@ -37,11 +40,9 @@ export class ErasedIdentifierDetector {
     if (kind === 'other') {
       return false
     }
-    // An exact match is always the first search result.
-    const { rooms, accounts } = this.roomIndex.search(value, 1)
     // Match only IDs of the right kind. An erased account ID may also be the ID of an unrelated room, and vice versa.
-    const isKnownRoom = kind !== 'account' && rooms[0]?.roomId === value
-    const isKnownAccount = kind !== 'room' && accounts[0]?.account === value
+    const isKnownRoom = kind !== 'account' && this.roomIndex.isKnownRoom(value)
+    const isKnownAccount = kind !== 'room' && this.roomIndex.isKnownPerson(value)
     return !isKnownRoom && !isKnownAccount
   }
 }

@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import type { Projections } from '#store/projections'
-import { toRoomStreamName, type RecordedFact } from '#room'
+import { isImported, toRoomStreamName, type RecordedFact, type RoomProjectionEntry } from '#room'
 import { groupByNearbyRevision } from './timeline/segment-reader.js'
 
 export interface ProjectionTarget {
@@ -14,7 +14,7 @@ export type ProjectionReader = Pick<Projections, 'readEmittedFor'>
  * Reads the entries that a projection emitted for the given facts, in recording order. Every fact has an entry. If the server does not have
  * an entry yet, this process computes it.
  */
-export const readProjectedEntries = async <Entry>(
+export const readProjectedEntries = async <Entry extends RoomProjectionEntry>(
   projections: ProjectionReader,
   { emitted, roomId }: ProjectionTarget,
   facts: readonly RecordedFact[],
@@ -26,5 +26,7 @@ export const readProjectedEntries = async <Entry>(
     await yieldIfBusy()
     entries.push(await projections.readEmittedFor(`${emitted}-${roomId}`, run))
   }
-  return entries.flat() as Entry[]
+  // The projections do not emit `imported`. Adding it there would make every EventStoreDB server emit all entries again.
+  const importedRevisions = new Set(facts.filter(isImported).map(({ revision }) => revision))
+  return (entries.flat() as Entry[]).map((entry) => (importedRevisions.has(entry.revision) ? { ...entry, imported: true } : entry))
 }

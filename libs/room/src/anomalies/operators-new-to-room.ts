@@ -13,7 +13,7 @@ import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
  * - `onBehalfOf`: the person that the credential claimed to act for.
  * - `namedBefore`: whether an earlier event listed the account as an owner or administrator of the room.
  * - `newOwner`: the account that received the room, if the action was an owner change.
- * - `routine`: set if the owner handed over their own room, which rarely needs a review.
+ * - `routine`: set if the actor owned the room at that time, or sent a command through this service. Such actions rarely need a review.
  */
 export const findFirstTimeOperators = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
@@ -27,6 +27,7 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
   // The sort is stable, so vendor events keep their order and come before requests with the same timestamp.
   const events = [...placed.map(({ fact }) => fact), ...calls].filter(isAfterSnapshot).toSorted(compareByEventTime)
   const lifeByFactId = new Map(placed.map(({ fact, life }) => [fact.id, life]))
+  const ownerByFactId = findOwnersAtFacts(placed)
   const operationIds = new Set(operations.map(({ operationId }) => operationId))
   const actorKeys = new Set(snapshot?.actors.acted)
   let firstRecordedAt = snapshot?.actors.firstRecordedAt
@@ -52,8 +53,16 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
     const life = lifeByFactId.get(id)
     const onBehalfOf = isRequest(event) ? event.data.requestedBy.onBehalfOf : undefined
     const details = { ...(life !== undefined && { life }), ...getAnomalyTimes(event, firstRecordedAt), type, actor }
+    const isRoutine = isRequest(event) || ownerByFactId.get(id) === actor.id
     return [
-      { ...details, ...(onBehalfOf !== undefined && { onBehalfOf }), ...describeHandover(event, namedBefore), namedBefore, eventIds: [id] },
+      {
+        ...details,
+        ...(onBehalfOf !== undefined && { onBehalfOf }),
+        ...(event.type === 'OwnerChanged' && { newOwner: event.data.to }),
+        ...(isRoutine && { routine: true as const }),
+        namedBefore,
+        eventIds: [id],
+      },
     ]
   })
   const actors: RoomActors = {
@@ -64,13 +73,17 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
   return { operatorsNewToRoom, actors }
 }
 
-const describeHandover = (event: RoomEvent, namedBefore: boolean): { readonly newOwner?: string; readonly routine?: true } => {
-  if (event.type !== 'OwnerChanged') {
-    return {}
+/** Returns who owned the room when each fact occurred, by event ID. For an owner change, that is the previous owner. */
+const findOwnersAtFacts = (placed: AnomalySearchInput['placed']): ReadonlyMap<string, string | undefined> => {
+  const owners = new Map<string, string | undefined>()
+  let lastOwner: string | undefined
+  for (const { summary, beginsLife, afterDestroy } of placed) {
+    const ownerBefore = beginsLife || afterDestroy ? undefined : lastOwner
+    const reportedOwner = summary.type === 'OwnerChanged' ? summary.from : summary.to
+    owners.set(summary.eventId, reportedOwner ?? ownerBefore)
+    lastOwner = summary.to ?? ownerBefore
   }
-  const { from, to: newOwner } = event.data
-  const isOwnRoom = namedBefore && from === event.metadata.actor.id
-  return isOwnRoom ? { newOwner, routine: true } : { newOwner }
+  return owners
 }
 
 const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>

@@ -8,7 +8,7 @@ const maxLateMs = 366 * 24 * 3600 * 1000
 
 export class RoutineAnomalyFilterDto {
   @QueryBoolean(
-    'Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both.',
+    'Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if the operator owned the room at that time, or sent a command through this service. Default: both.',
   )
   routine?: boolean
 }

@@ -14,6 +14,9 @@ class OperationFiltersDto {
   @OptionalString(255, 'Only operations requested by the credential with this ID.')
   requestedBy?: string
 
+  @OptionalString(128, 'Only operations requested on behalf of this person.')
+  onBehalfOf?: string
+
   @OptionalTime('Only operations requested at or after this time.')
   since?: string
 }

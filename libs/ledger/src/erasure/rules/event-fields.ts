@@ -32,11 +32,11 @@ const eventFieldKinds = toKindMap({
 })
 
 const parameterKinds = toKindMap({
-  account: ['account', 'subject', 'owner', 'onBehalfOf'],
+  account: ['account', 'subject', 'person', 'owner', 'onBehalfOf'],
   room: ['roomId'],
   'credential-filter': ['by'],
   other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
-    format bom types kind reviewed routine lateMs automatic dryRun status sort order`.split(/\s+/),
+    format bom types kind reviewed routine lateMs automatic dryRun status sort order count ids checkpoint`.split(/\s+/),
 })
 
 /** Returns the kind of a path or query parameter in the access log. An unknown parameter can contain any text. */
@@ -89,9 +89,11 @@ const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
     if (field !== 'query') {
       return [field, mapJson(value, field, accessEventType, map)]
     }
+    // In the list of owner changes, `by` also selects vendor accounts.
+    const isAccountFilter = (name: string): boolean => name === 'by' && data['route'] === '/v1/audit/owner-changes'
     const query = mapEntries(value, (name, text) => [
       parameterKinds.has(name) ? name : map(name, 'text', `query.${name}`)!,
-      map(String(text), getParameterKind(name), `query.${name}`),
+      map(String(text), isAccountFilter(name) ? 'account' : getParameterKind(name), `query.${name}`),
     ])
     return [field, query]
   })
