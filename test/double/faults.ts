@@ -8,6 +8,7 @@ export type FaultKind =
   | 'drop-after' // Commits, then closes the connection without responding.
   | 'late' // Waits, then handles the call normally.
   | 'late-answer' // Commits, then delays the response.
+  | 'late-commit' // Delays the response. Until then, other appends conflict with the events, but reads do not return them.
   | 'not-leader' // Redirects to the leader without committing.
   | 'unavailable' // Fails with gRPC status 14 without committing.
   | 'cancelled' // Fails with gRPC status 1 without committing.
@@ -24,7 +25,7 @@ export interface Fault {
   readonly kind: FaultKind
   /** The operation to affect. Defaults to any operation. */
   readonly on?: Operation
-  /** The delay for `late`, `late-answer`, and `slow`, in milliseconds. Defaults to 50. */
+  /** The delay for `late`, `late-answer`, `late-commit`, and `slow`, in milliseconds. Defaults to 50. */
   readonly ms?: number
   /** The number of events to send before a `break`. Defaults to 1. */
   readonly after?: number

@@ -5,6 +5,7 @@ import { AggregateLoader, type AggregateLoaderOptions } from './aggregate-loader
 import { noCompaction, type Compaction, type VersionedState } from './aggregate.js'
 import { StoreUnavailableError, type AppendResult, type EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
+import { waitForRevision } from './wait-for-revision.js'
 
 /** Thrown when every attempt to append conflicted with another writer. Clients get a 503, as they do when the store is unavailable. */
 export class ConcurrencyExhaustedError extends StoreUnavailableError {
@@ -261,14 +262,15 @@ export class AggregateStore<State> {
       this.#cache.delete(stream)
     }
     const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
-
-    // If the read ended before the revision that the conflict reported, the stream was truncated. The next append must still expect the
-    // revision from the conflict.
-    if (current.revision < actualRevision) {
-      this.#loader.reportTruncated(stream, actualRevision + 1)
-      return { ...current, revision: actualRevision }
+    if (current.revision >= actualRevision) {
+      return current
     }
-    return current
+    if ((await waitForRevision(this.#store, stream, actualRevision)) === 'readable') {
+      return this.#loader.load(stream)
+    }
+    // The server hides the events, but the next append must still expect their revision.
+    this.#loader.reportTruncated(stream, actualRevision + 1)
+    return { ...current, revision: actualRevision }
   }
 
   /** Returns undefined if `compute` needs history that compaction has removed. Any other error propagates. */

@@ -108,8 +108,8 @@ export interface EventLog {
   readonly engine: string
 
   /**
-   * Reads one stream, including every append that was acknowledged before the read started. A missing or deleted stream yields no events.
-   * A truncated stream starts at a later revision.
+   * Reads one stream, including every append that was acknowledged before the read started, and every event that an append has
+   * conflicted with. A missing or deleted stream yields no events. A truncated stream starts at a later revision.
    */
   readStream(stream: string, options?: ReadStreamOptions): AsyncIterable<RecordedEvent>
 

@@ -16,6 +16,7 @@ export {
   withoutForeignEvents,
 } from './skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
+export { waitForRevision } from './wait-for-revision.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
 export type * from './event.js'

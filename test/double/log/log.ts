@@ -30,6 +30,10 @@ export interface InMemoryLog {
   append(stream: string, events: readonly ProposedEvent[], expected: ExpectedStreamState): LogAppendResult
   delete(stream: string, expected: ExpectedStreamState): LogDeleteResult
   tombstone(stream: string, expected: ExpectedStreamState): LogDeleteResult
+  /** Hides the next records from reads until the returned function is called. Appends already conflict with them. */
+  holdCommit(): () => void
+  /** Returns false while `holdCommit` hides the record at this position. */
+  isCommitted(position: bigint): boolean
   /** Calls the listener after each commit. Returns a function that unsubscribes it. */
   onCommit(listener: () => void): () => void
   /** Clears the cache of event IDs, as a server restart does. */
@@ -52,6 +56,7 @@ export const createLog = (): InMemoryLog => {
   const listeners = new Set<() => void>()
   let idCache = new Map<string, { stream: string; revision: number }>()
   let nextPosition = 1_000n
+  const commitHolds = new Set<{ readonly position: bigint }>()
 
   const emptyStream: Stream = { records: [], tombstoned: false }
   const getStream = (name: string): Stream => streams.get(name) ?? emptyStream
@@ -169,6 +174,15 @@ export const createLog = (): InMemoryLog => {
       notifyListeners()
       return { kind: 'written', position: record.position }
     },
+    holdCommit: () => {
+      const hold = { position: nextPosition }
+      commitHolds.add(hold)
+      return () => {
+        commitHolds.delete(hold)
+        notifyListeners()
+      }
+    },
+    isCommitted: (position) => commitHolds.values().every((hold) => position < hold.position),
     onCommit: (listener) => {
       listeners.add(listener)
       return () => void listeners.delete(listener)

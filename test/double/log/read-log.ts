@@ -68,3 +68,11 @@ export const indexAt = (records: readonly LogRecord[], position: bigint): number
   }
   return low
 }
+
+/** Resolves when reads can return the record at this position. */
+export const waitForCommit = async (log: InMemoryLog, position: bigint): Promise<void> => {
+  while (!log.isCommitted(position)) {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    await promise.finally(log.onCommit(resolve))
+  }
+}

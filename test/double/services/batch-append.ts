@@ -1,5 +1,7 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { BatchAppendReq, BatchAppendResp } from '@eventstore/db-client/generated/streams_pb.js'
+import { waitForFaultDelay } from '../faults.js'
+import { waitForCommit } from '../log/read-log.js'
 import type { ProposedEvent } from '../log/record.js'
 import { parseExpectedState, parseUuid, maxAppendSize, parseProposedEvent, measureAppendSize } from '../wire/append-request.js'
 import { batchResponses } from '../wire/batch-responses.js'
@@ -87,7 +89,14 @@ const write = async (
     if (!canWrite(node, call, stream)) {
       return respond(batchResponses.denied())
     }
+    if (fault?.kind === 'late-commit') {
+      void waitForFaultDelay(fault).then(node.log.holdCommit())
+    }
     const result = node.log.append(stream, events, expected)
+    // As on the server, a success is sent after the commit, and a conflict is sent at once.
+    if (result.kind === 'written') {
+      await waitForCommit(node.log, result.position)
+    }
     await applyFaultAfter(node, call, fault)
     respond(batchResponses.fromResult(stream, expected, result))
   } catch (error) {

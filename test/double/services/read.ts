@@ -1,7 +1,7 @@
 import { setImmediate as breathe } from 'node:timers/promises'
 import { getCategory } from '../log/by-category.js'
 import type { LogRecord } from '../log/record.js'
-import { indexAt, resolveLink, viewStream } from '../log/read-log.js'
+import { indexAt, resolveLink, viewStream, waitForCommit } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
 import type { ReadRequest } from '../wire/read-request.js'
 import { readPageSize, parseRead } from '../wire/read-request.js'
@@ -58,9 +58,10 @@ const readStream = async (node: ServerNode, writer: ResponseWriter, request: Rea
     if (view.kind === 'missing') {
       return writer.send(toStreamNotFound(stream))
     }
-    nextRevision = backwards ? Math.min(nextRevision, view.head) : Math.max(nextRevision, view.first)
+    const head = view.records.findLastIndex(({ position }) => node.log.isCommitted(position))
+    nextRevision = backwards ? Math.min(nextRevision, head) : Math.max(nextRevision, view.first)
     for (let sentCount = 0; sentCount < readPageSize && remaining > 0; sentCount += 1, remaining -= 1, nextRevision += step) {
-      if (nextRevision < view.first || nextRevision > view.head || writer.isDisconnected) {
+      if (nextRevision < view.first || nextRevision > head || writer.isDisconnected) {
         return
       }
       await sendRecord(node, writer, request, view.records[nextRevision]!)
@@ -80,6 +81,9 @@ const readAll = async (node: ServerNode, writer: ResponseWriter, request: ReadRe
     const record = records[nextIndex]
     if (!record) {
       return
+    }
+    if (!node.log.isCommitted(record.position)) {
+      await waitForCommit(node.log, record.position)
     }
     node.scannedRecordCount += 1
     if (!record.isScavenged && (!filter || filter.matches(record))) {

@@ -6,6 +6,7 @@ import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
 import { isServerStarting } from './client-errors.js'
+import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
 import { createRewritableStore } from './rewriting/rewritable-store.js'
 
@@ -72,7 +73,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   }
 
   const reader = createEsdbReader(connection, retryForMs)
-  const serverStore = createEsdbEventStore({ connection, reader, retryForMs, head })
+  const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head }))
   const { store, rewritten } = await createRewritableStore(serverStore, logger).catch(async (error: unknown) => {
     await connection.close()
     throw error
