@@ -249,6 +249,11 @@ export class StoreUnavailableError extends Error {
   override readonly name: string = 'StoreUnavailableError'
 }
 
+/** This release cannot read the ledger correctly, and retrying will not help. The message states the step to take. */
+export class UnreadableLedgerError extends StoreUnavailableError {
+  override readonly name = 'UnreadableLedgerError'
+}
+
 /** The server is reachable, but an ACL denies access to one stream. */
 export class StreamAccessDeniedError extends StoreUnavailableError {
   readonly deniedStream: string

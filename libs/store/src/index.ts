@@ -16,11 +16,12 @@ export {
   withoutForeignEvents,
 } from './skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
+export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './minimum-release.js'
 export { waitForRevision } from './wait-for-revision.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
 export type * from './event.js'
-export { LogReplacedError, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted } from './event-store.js'
+export { LogReplacedError, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, UnreadableLedgerError } from './event-store.js'
 export type * from './event-store.js'
 export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './follow-log.js'
 export type { VersionedState } from './aggregate.js'

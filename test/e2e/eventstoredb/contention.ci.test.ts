@@ -76,7 +76,10 @@ describe('two instances that write to the same stream', () => {
 
   it("keep the later of two acknowledgments as a consumer's position", async () => {
     const path = `/v1/consumers/acks${run}`
-    await first.api('put', path).send({ from: 'now', types: ['RoomDestroyed'] }).expect(201)
+    await first
+      .api('put', path)
+      .send({ from: 'now', types: ['RoomDestroyed'] })
+      .expect(201)
     await sendCallbacks(first, buildDestroyCallback(`a${run}`, start), buildDestroyCallback(`b${run}`, start))
     const readEvents = async () => (await first.api('get', `${path}/events`)).body.events
     const events = await eventually(readEvents, ({ length }) => length === 2)
@@ -93,9 +96,18 @@ describe('two instances that write to the same stream', () => {
 
   it('complete two erasures under different aliases', async () => {
     await onBoth((world, index) =>
-      sendCallbacks(world, buildCreateCallback(`e${index}${run}`, `person${index}${run}`, start), buildDestroyCallback(`e${index}${run}`, start + 9)),
+      sendCallbacks(
+        world,
+        buildCreateCallback(`e${index}${run}`, `person${index}${run}`, start),
+        buildDestroyCallback(`e${index}${run}`, start + 9),
+      ),
     )
-    await onBoth((world, index) => world.api('post', '/v1/erasures').send({ account: `person${index}${run}`, reason: 'Request' }).expect(202))
+    await onBoth((world, index) =>
+      world
+        .api('post', '/v1/erasures')
+        .send({ account: `person${index}${run}`, reason: 'Request' })
+        .expect(202),
+    )
     const owners = await onBoth(async (world, index) => (await createRoomSteps(world).getRoom(`e${index}${run}`)).owner)
     expect(owners).toEqual([expect.stringMatching(/^erased:/), expect.stringMatching(/^erased:/)])
     expect(owners[0]).not.toBe(owners[1])

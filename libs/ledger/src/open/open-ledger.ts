@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { Logger } from 'pino'
-import { loadCursorCipher, StoreUnavailableError } from '#store'
+import { loadCursorCipher, StoreUnavailableError, UnreadableLedgerError } from '#store'
+import { UnusableStoreFileError } from '#store/sqlite'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
 import { SettingsError, findVendorAppMismatch, type Settings } from '#platform/settings'
 import { detectMisplacedLedger } from './find-other-ledger.js'
@@ -22,6 +23,9 @@ export const openLedger = async (settings: Settings, logger: Logger, onWaiting?:
     await assertNoOtherLedger(settings)
   }
   const opened = await openStore(eventStore, { logger, onWaiting }).catch(async (error: Error) => {
+    if (error instanceof UnreadableLedgerError || (error instanceof UnusableStoreFileError && error.reason === 'newerFormat')) {
+      throw new SettingsError([{ variable: 'EVENT_STORE_URL', message: `names a ledger that cannot be read. ${error.message}` }])
+    }
     throw (await isInvalidStoreUrl(settings.eventStore, error))
       ? new SettingsError([{ variable: 'EVENT_STORE_URL', message: error.message }])
       : prefixWithSetting(error)

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { markForeignEvents, type EventLog, type EventStore } from '#store'
+import { assertReleaseCanRead, markForeignEvents, withMinimumReleaseChecks, type EventLog, type EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
 import {
@@ -37,12 +37,21 @@ export interface OpenStoreOptions {
  * Opens the configured store. A missing SQLite file is created.
  * @throws UnusableStoreFileError if the file is in use or is not a Room Ledger store
  * @throws InvalidConnectionStringError
+ * @throws UnreadableLedgerError
  * @throws StoreUnavailableError
  */
-export const openStore = async (
-  settings: EventStoreSettings,
-  { logger, retryForMs, onWaiting }: OpenStoreOptions = {},
-): Promise<OpenedStore> => {
+export const openStore = async (settings: EventStoreSettings, options: OpenStoreOptions = {}): Promise<OpenedStore> => {
+  const opened = await openAdapter(settings, options)
+  try {
+    await assertReleaseCanRead(opened.store)
+    return opened
+  } catch (error) {
+    await opened.store.close()
+    throw error
+  }
+}
+
+const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, onWaiting }: OpenStoreOptions): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
     const store = markForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
@@ -51,7 +60,7 @@ export const openStore = async (
   // The driver is slow to load, so import it only when it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
   const { store: serverStore, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs, onWaiting })
-  const store = markForeignEvents(serverStore, findEventDefect)
+  const store = withMinimumReleaseChecks(markForeignEvents(serverStore, findEventDefect))
   return {
     store,
     projections: (projectionsLogger) => {

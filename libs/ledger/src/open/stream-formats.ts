@@ -5,7 +5,7 @@
 import { checkpointStreamName } from '#audit'
 import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/verify'
 import { emptiedEventType, fieldChecks, findMetadataDefect } from '#room'
-import { ledgerStreamName, type RecordedEvent } from '#store'
+import { ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
 import {
   accessEventType,
   accessLogStream,
@@ -93,6 +93,7 @@ const consumerProgress = unaudited({
   ConsumerPushed: progress,
 })
 
+const isVersion: fieldChecks.Check = (value) => typeof value === 'string' && /^\d+\.\d+\.\d+$/.test(value)
 const isVerifierKey: fieldChecks.Check = (value) => typeof value === 'string' && parseNoteVerifier(value).ok
 
 /** When an earlier release erased an account named `accept` or `discard`, it also replaced the decision with the account's alias. */
@@ -116,6 +117,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     [restoresStream]: (event: RecordedEvent) => (parseRestoreRecord(event) ? undefined : 'the event is not a restore record'),
 
     [ledgerStreamName]: unaudited({ LedgerBegun: { sdkAppId: isNumber, isSandbox: optional(isBoolean) } }),
+    [minimumReleaseStream]: unaudited({ MinimumReleaseRaised: { release: isVersion, feature: isString } }),
     [checkpointStreamName]: unaudited({ CheckpointSigned: { size: Number.isSafeInteger, root: isString, note: isString } }),
     auditKeys: unaudited({ AuditKeyAdopted: { vkey: isVerifierKey } }),
     erasing: unaudited({

@@ -5,7 +5,7 @@ import { consumeCleanShutdownMarker } from '#store/sqlite-file'
 import { getLastPositionFilePath, readLastPositionFile, type LastAcknowledgedEvent } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { checkIntegrity, checkIntegrityInWorker, describeCorruption, type BackgroundIntegrityCheck } from './integrity.js'
-import { storeFormatVersion, matchesEventsTableSchema } from './schema.js'
+import { initialFormatVersion, matchesEventsTableSchema } from './schema.js'
 
 export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
@@ -45,7 +45,7 @@ export const assertStoreIntegrity = async (
   }
   throwIfCorrupt(path, checkSchemaAndHead(path, format, head))
 
-  const options = { path, lacksChecksums: format < storeFormatVersion }
+  const options = { path, lacksChecksums: format < initialFormatVersion }
   if (consumeCleanShutdownMarker(path) === 'intact') {
     const delayedCheck = checkIntegrityInWorker({ ...options, rowsOnly: true }, limits.waitMs)
     delayedCheck.unref()

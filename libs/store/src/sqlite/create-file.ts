@@ -5,7 +5,7 @@ import { inTransaction } from '#store/sqlite-file'
 import { getLastPositionFilePath, readLastPositionFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
-import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTableSql } from './schema.js'
+import { addChecksumColumnSql, sqliteApplicationId, initialFormatVersion, eventsTableSql } from './schema.js'
 
 /**
  * Creates an empty store. The file is written under a temporary name and then renamed, so a crash never leaves a partial store.
@@ -29,7 +29,7 @@ export const createStoreFile = (path: string): void => {
   {
     using db = new DatabaseSync(temporaryPath)
     db.exec(
-      `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion}; ${eventsTableSql} COMMIT`,
+      `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${initialFormatVersion}; ${eventsTableSql} COMMIT`,
     )
   }
   renameSync(temporaryPath, path)
@@ -68,5 +68,5 @@ export const upgradeStoreFile = (db: DatabaseSync): void =>
         setChecksum.run(computeRowChecksum(row), row.position)
       }
     }
-    db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
+    db.exec(`PRAGMA user_version = ${initialFormatVersion}`)
   })

@@ -52,6 +52,8 @@ export const isSqliteEventStore = (path: string): boolean => {
   }
 }
 
+export const queryStoreFormat = (db: DatabaseSync): number => Number(db.prepare('PRAGMA user_version').get()?.['user_version'])
+
 const getFileSize = (path: string): number | undefined => {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (stats && !stats.isFile()) {

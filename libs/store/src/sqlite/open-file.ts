@@ -5,10 +5,10 @@ import { isSqliteBusyError, isSqliteError, lockSqliteFile, acquireFileSwapLock, 
 import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integrity.js'
 import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
-import { readStoreFormat } from './inspect-file.js'
+import { queryStoreFormat, readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
 import { markFileAsReplaced } from './replaced-file.js'
-import { storeFormatVersion } from './schema.js'
+import { initialFormatVersion } from './schema.js'
 import { removeStagedRestore } from './staged-restore.js'
 
 export interface StoreFile {
@@ -90,7 +90,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
 
   let db = openDatabase(path)
   cleanup.defer(() => db.close())
-  if (format !== 'absent' && format < storeFormatVersion) {
+  if (format !== 'absent' && format < initialFormatVersion) {
     upgradeStoreFile(db)
   }
   const head = cleanup.adopt(openLastPositionFile(path, queryHead(db)), (file) => file.close())
@@ -190,6 +190,8 @@ const copyNewEvents = (db: DatabaseSync, copyPath: string): void => {
     db.exec(
       `INSERT INTO copy.events (${columns}) SELECT ${columns} FROM main.events WHERE position > (SELECT coalesce(max(position), 0) FROM copy.events)`,
     )
+    // One of those events may have raised the format.
+    db.exec(`PRAGMA copy.user_version = ${queryStoreFormat(db)}`)
   } finally {
     db.exec('DETACH copy')
   }

@@ -2,10 +2,16 @@
 export const sqliteApplicationId = 0x526d4c64
 
 /**
- * The version of the schema below, stored as `PRAGMA user_version`. A file with a higher version comes from a newer release and is
- * rejected. A file with a lower version is upgraded (see `create-file.ts`). Version 1 has no row checksums.
+ * The format of a new file, stored as `PRAGMA user_version`. Every release can read it. Format 1 has no row checksums, and is upgraded (see
+ * `create-file.ts`).
  */
-export const storeFormatVersion = 2
+export const initialFormatVersion = 2
+
+/**
+ * The highest format that this release opens. A file gets this format with its first minimum-release mark. The schema stays the same, but
+ * the releases that do not check the mark reject the file.
+ */
+export const storeFormatVersion = 3
 
 /**
  * The table has one row per event. The timestamps that auditors query most are virtual columns computed from the JSON, so they can never
@@ -33,7 +39,8 @@ export const addChecksumColumnSql = 'ALTER TABLE events ADD COLUMN checksum INTE
 
 /** Checks the table definition stored in a file, because corruption there would change the meaning of the columns. */
 export const matchesEventsTableSchema = (sql: string, format: number): boolean => {
-  const expectedSql = format === storeFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
+  const expectedSql =
+    format >= initialFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
   return removeWhitespace(`${sql};`) === removeWhitespace(expectedSql)
 }
 

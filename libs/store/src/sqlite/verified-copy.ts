@@ -4,7 +4,7 @@ import { readLastPositionFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { readStoreFormat } from './inspect-file.js'
 import { checkIntegrity } from './integrity.js'
-import { storeFormatVersion } from './schema.js'
+import { initialFormatVersion } from './schema.js'
 
 /**
  * Copies a snapshot of a store into a single file, and checks every event in the copy. Another process may write to the store in the
@@ -21,7 +21,7 @@ export const createVerifiedCopy = async (from: string, to: string): Promise<numb
   // Read the last acknowledged position before copying, so that a complete copy is guaranteed to include that event.
   const head = readLastPositionFile(from)
   await createCompactedCopy(from, to, new AbortController().signal)
-  const corruption = checkIntegrity({ path: to, lacksChecksums: format < storeFormatVersion })
+  const corruption = checkIntegrity({ path: to, lacksChecksums: format < initialFormatVersion })
   if (corruption !== undefined) {
     throw createDamagedFileError(from, corruption)
   }

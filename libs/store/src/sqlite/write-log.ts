@@ -2,6 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import {
   assertAppendable,
   checkAppend,
+  minimumReleaseStream,
   StoreUnavailableError,
   type AppendResult,
   type EventToAppend,
@@ -11,6 +12,7 @@ import {
 import { inTransaction } from '#store/sqlite-file'
 import type { LastAcknowledgedEvent } from './detect-loss.js'
 import { translateSqliteError } from './errors.js'
+import { queryStoreFormat } from './inspect-file.js'
 import { computeRowChecksum } from './integrity.js'
 import { recordRevisionGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
@@ -101,6 +103,9 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
         insertEvent.run(position, stream, revision, id, type, data, metadata, checksum)
         lastWritten = { position, checksum }
       }
+      if (stream === minimumReleaseStream) {
+        db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
+      }
       const streamEndPosition = rows.length > 0 ? position : Number(lastInStream?.['position'] ?? -1)
       return { ok: true, revision: nextRevision + rows.length - 1, position: BigInt(streamEndPosition), idempotent: false }
     }
@@ -121,7 +126,7 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
           updateEvent.run(stream, id, type, data, metadata, checksum, position, revision)
         }
       }),
-    tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${storeFormatVersion}`)),
+    tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${queryStoreFormat(db)}`)),
   }
 }
 
