@@ -1,5 +1,7 @@
 import type { OpenAPIObject } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
+import type { CompletenessRules } from '../src/completeness/route-rules.js'
+import { addCompletenessFields } from './completeness.js'
 import type { JsonSchema } from './response-schemas.js'
 import { buildExample } from './examples.js'
 import { operationDetails, requestHeaders } from './operations.js'
@@ -16,6 +18,7 @@ export const enrichOpenApiOperation = (
   operation: OpenApiOperation,
   responseSchema: JsonSchema | undefined,
   named: Named,
+  completeness: CompletenessRules | undefined,
 ): (readonly ProblemType[])[] => {
   const id = operation.operationId!
   const {
@@ -47,6 +50,10 @@ export const enrichOpenApiOperation = (
     requestContent.example = buildExample(requestContent.schema as JsonSchema, named)
   }
   const schema = selectJsonSchema(responseSchema)
+  if (schema && completeness) {
+    addCompletenessFields(schema, completeness, named)
+  }
+  const commonHeaders = completeness?.canExpire ? ['Ledger-Expired-Before'] : []
   const buildContent = (status: number) => ({
     ...(schema && {
       [mediaType]: {
@@ -66,7 +73,7 @@ export const enrichOpenApiOperation = (
       ? (['not-found'] as const)
       : []),
     ...(requestBody ? (['payload-too-large', 'unsupported-media-type'] as const) : []),
-    ...(parameterNames.has('minPosition') ? (['not-caught-up'] as const) : []),
+    ...(parameterNames.has('minPosition') || completeness?.readsIndex ? (['not-caught-up'] as const) : []),
     'invalid-request',
     'not-ready',
     'overloaded',
@@ -77,7 +84,7 @@ export const enrichOpenApiOperation = (
       status,
       {
         description: descriptions[status] ?? 'Success',
-        ...(names.length > 0 && { headers: toReferences('headers', names) }),
+        ...(names.length + commonHeaders.length > 0 && { headers: toReferences('headers', [...names, ...commonHeaders]) }),
         ...(Number(status) < 300 && (schema ?? textExamples !== none) && { content: buildContent(Number(status)) }),
       },
     ]),

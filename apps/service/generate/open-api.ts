@@ -4,9 +4,11 @@ import { FastifyAdapter } from '@nestjs/platform-fastify'
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
+import { findCompletenessRules } from '../src/completeness/route-rules.js'
 import type { InfrastructureOptions } from '../src/infrastructure/infrastructure.module.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
 import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
+import { expiredBeforeSchema } from './completeness.js'
 import { responseHeaders, tagDescriptions } from './operations.js'
 import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
 
@@ -76,9 +78,12 @@ export const generateOpenApiDocument = async (): Promise<object> => {
   const callback = describeVendorCallback()
   paths['/callbacks/live'] = { post: callback }
   responses.byMethod.set(callback.operationId!, callbackResponseSchema)
-  const problemGroups = Object.values(paths)
-    .flatMap((path) => Object.values(path) as OpenApiOperation[])
-    .flatMap((operation) => enrichOpenApiOperation(operation, responses.byMethod.get(operation.operationId!), named))
+  const problemGroups = Object.entries(paths).flatMap(([path, operations]) =>
+    (Object.values(operations) as OpenApiOperation[]).flatMap((operation) => {
+      const completeness = operation === operations.get ? findCompletenessRules(path) : undefined
+      return enrichOpenApiOperation(operation, responses.byMethod.get(operation.operationId!), named, completeness)
+    }),
+  )
   callback.requestBody = callbackRequestBody
   return {
     ...document,
@@ -110,6 +115,7 @@ const problem: JsonSchema = {
     detail: text,
     instance: { ...text, format: 'uri-reference' },
     requestId: { ...text, description: "The same ID as in the `X-Request-Id` header and in the service's log." },
+    expiredBefore: expiredBeforeSchema,
     errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
     operationId: { ...text, description: 'Present if the command was recorded as an operation before it was rejected.' },

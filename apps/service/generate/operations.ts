@@ -35,6 +35,11 @@ export const responseHeaders = {
     schema: text,
     example: 'cm9vbS1saXZlLTQyQDQ',
   },
+  'Ledger-Expired-Before': {
+    description: 'Present if the request covers time that retention has emptied. Data from before this time may be missing.',
+    schema: text,
+    example: '2025-12-26T17:29:16.000Z',
+  },
   'Preference-Applied': { description: 'The preferences in `Prefer` that were honored.', schema: text, example: 'wait=10' },
   'Retry-After': { required: true, description: 'The number of seconds to wait before retrying.', schema: { type: 'integer' }, example: 1 },
   'Set-Cookie': {

@@ -11,13 +11,26 @@ const autoConvertedPattern = new RegExp(
 /** The longest string literal that Excel allows in a formula. */
 const maxFormulaStringLength = 255
 
+/** `spreadsheet` protects strings such as `0042` from being converted to numbers. `plain` leaves them as they are, for programs. */
+export type CsvIdStyle = 'spreadsheet' | 'plain'
+
+export interface CsvOptions {
+  /** Starts the file with a byte order mark, so that Excel reads it as UTF-8. */
+  readonly bom?: boolean | undefined
+  /** Default: `spreadsheet`. */
+  readonly ids?: CsvIdStyle | undefined
+}
+
+/** Maps each column's name to a function that reads its cell from a row. */
+export type CsvColumns<Row> = Readonly<Record<string, (row: Row) => unknown>>
+
 /**
  * Escapes a string for spreadsheets. If the string looks like a formula, it gets a leading apostrophe. If it looks like a number, date,
  * time, or boolean, it is wrapped in a formula such as `="0042"`. That is the only form that Excel, LibreOffice, and Gnumeric all display
  * unchanged.
  */
-const escapeForSpreadsheet = (text: string): string => {
-  if (autoConvertedPattern.test(text) && text.length <= maxFormulaStringLength) {
+const escapeForSpreadsheet = (text: string, ids?: CsvIdStyle): string => {
+  if (ids !== 'plain' && autoConvertedPattern.test(text) && text.length <= maxFormulaStringLength) {
     return `="${text}"`
   }
   return formulaPattern.test(text) ? `'${text}` : text
@@ -47,14 +60,34 @@ export class CsvDate {
  * Formats one CSV row, including the line ending. docs/reference/export-format.md explains how a program should read the cells.
  * @param cells Strings are escaped for spreadsheets, objects are written as JSON, and `null` and `undefined` become empty cells.
  */
-export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(formatCell(cell))).join(',')}\r\n`
+export const formatCsvRow = (cells: readonly unknown[]): string => formatCsvLine(cells, 'spreadsheet')
 
-const formatCell = (cell: unknown): string => {
+/** Like `formatCsvRow`, with a choice of how to write IDs. */
+export const formatCsvLine = (cells: readonly unknown[], ids: CsvIdStyle | undefined): string =>
+  `${cells.map((cell) => quote(formatCell(cell, ids))).join(',')}\r\n`
+
+/** Yields a header line, and then one line per row. */
+export async function* writeCsvTable<Row>(
+  columns: CsvColumns<Row>,
+  rows: AsyncIterable<Row> | Iterable<Row>,
+  options: CsvOptions = {},
+): AsyncGenerator<string> {
+  const cellReaders = Object.values(columns)
+  yield `${options.bom ? '\uFEFF' : ''}${formatCsvRow(Object.keys(columns))}`
+  for await (const row of rows) {
+    yield formatCsvLine(
+      cellReaders.map((readCell) => readCell(row)),
+      options.ids,
+    )
+  }
+}
+
+const formatCell = (cell: unknown, ids: CsvIdStyle | undefined): string => {
   if (cell === null || cell === undefined) {
     return ''
   }
   if (typeof cell === 'string') {
-    return escapeForSpreadsheet(cell)
+    return escapeForSpreadsheet(cell, ids)
   }
   if (cell instanceof CsvDate) {
     return cell.date

@@ -3,7 +3,16 @@
  * `time-zone.ts` converts times between zones. The other files handle JSON in ways that `JSON.parse` cannot, such as reading a long number
  * without losing digits; start with `scan-json.ts`.
  */
-export { CsvDate, decodeCsvCell, formatCsvRow } from './csv.js'
+export {
+  CsvDate,
+  decodeCsvCell,
+  formatCsvLine,
+  formatCsvRow,
+  writeCsvTable,
+  type CsvColumns,
+  type CsvIdStyle,
+  type CsvOptions,
+} from './csv.js'
 export { decodeText } from './decode-text.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'

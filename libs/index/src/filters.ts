@@ -1,6 +1,6 @@
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
-import { optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
+import { anyOfCondition, optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
 
 const sortColumns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
 /** The name that SQLite gives to the primary key index. */
@@ -16,7 +16,7 @@ const indexes = {
  */
 export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
   const sortField = sort.replace('-', '') as keyof typeof sortColumns
-  const indexWithoutOwner = filter.recordedSince === undefined ? indexes.ofAll[sortField] : primaryKeyIndex
+  const indexWithoutOwner = filter.recordedSince === undefined && filter.roomId === undefined ? indexes.ofAll[sortField] : primaryKeyIndex
   return {
     table: 'rooms',
     index: filter.owner === undefined ? indexWithoutOwner : indexes.ofOwner[sortField],
@@ -30,9 +30,10 @@ export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: Room
 }
 
 const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
-  const { owner, category, activityStatus, isPublicVisible, updatedSince, recordedSince, q } = filter
+  const { roomId, owner, category, activityStatus, isPublicVisible, updatedSince, recordedSince, q } = filter
   return [
-    ...optionalCondition(owner, 'owner = ?'),
+    ...anyOfCondition(roomId, 'room_id'),
+    ...anyOfCondition(owner, 'owner'),
     ...optionalCondition(category === undefined ? undefined : `,${category},`, 'instr(categories, ?)'),
     ...optionalCondition(activityStatus, 'activity_status = ?'),
     ...optionalCondition(isPublicVisible === undefined ? undefined : Number(isPublicVisible), 'is_public_visible = ?'),

@@ -4,6 +4,12 @@ import { decodeListCursor, encodeListCursor } from '#store'
 export interface PageRequest {
   readonly limit: number
   readonly cursor?: string | undefined
+  /** Whether to count the matches on all pages. */
+  readonly count?: boolean | undefined
+}
+export interface MatchCount {
+  /** The number of matches on all pages. Present only with `count=true`. */
+  readonly total?: number
 }
 /** One page of a list. Pass `nextCursor` to get the next page. It is null on the last page. */
 export interface Page<Item> {
@@ -11,7 +17,7 @@ export interface Page<Item> {
   readonly nextCursor: string | null
 }
 /** A page, or `bad-cursor` if the cursor is not valid for this list and sort order. */
-export type PageResult<Item> = Page<Item> | { readonly refused: 'bad-cursor' }
+export type PageResult<Item> = (Page<Item> & MatchCount) | { readonly refused: 'bad-cursor' }
 
 /** A condition of a WHERE clause, followed by the values of its placeholders. */
 export type SqlCondition = readonly [sql: string, ...values: SQLInputValue[]]
@@ -19,6 +25,18 @@ export type SqlCondition = readonly [sql: string, ...values: SQLInputValue[]]
 /** Returns the condition, or no conditions if the value is undefined. */
 export const optionalCondition = (value: SQLInputValue | undefined, sql: string): SqlCondition[] =>
   value === undefined ? [] : [[sql, value]]
+
+/** A filter value, or several of which any may match. */
+export type AnyOf = string | readonly string[]
+
+/** Returns the condition that a column has one of the values, or no conditions if `anyOf` is undefined. */
+export const anyOfCondition = (anyOf: AnyOf | undefined, column: string): SqlCondition[] => {
+  if (anyOf === undefined) {
+    return []
+  }
+  const values = [anyOf].flat()
+  return [[`${column} IN (${values.map(() => '?').join()})`, ...values]]
+}
 
 export interface PagedQuery {
   readonly table: string
@@ -41,7 +59,7 @@ export const parseViewColumn = <Item>({ view }: Record<string, SQLOutputValue>):
  * Reads a page with keyset pagination, so concurrent inserts and deletes never cause other rows to be repeated or skipped. A row whose
  * sort key changes, such as an updated room in a list sorted by `updatedAt`, appears at its new position.
  */
-export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest, query: PagedQuery): PageResult<Item> => {
+export const readPage = <Item>(db: DatabaseSync, { limit, cursor, count }: PageRequest, query: PagedQuery): PageResult<Item> => {
   const { table, order, descending } = query
   const listName = `${table}:${descending ? '-' : ''}${order.join()}`
   const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, order.length)
@@ -54,22 +72,36 @@ export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest,
   const rows = rowsWithExtra.slice(0, limit)
   const last = rows.at(-1)
   const key = last && rowsWithExtra.length > limit && order.map((column) => last[column])
-  return { items: rows.map(parseViewColumn<Item>), nextCursor: key ? encodePageCursor(listName, key) : null }
+  const page = { items: rows.map(parseViewColumn<Item>), nextCursor: key ? encodePageCursor(listName, key) : null }
+  return count ? { ...page, total: countMatches(db, query) } : page
 }
 
-/** Builds the SQL for a page. The returned values bind every placeholder except the last one, which is the limit. */
-export const buildPageSql = (query: PagedQuery, after: readonly string[] = []) => {
-  const { table, index, where, oneOf = [['true']], order, descending, view } = query
-  const afterCursor: SqlCondition[] =
-    after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
-  const branches = oneOf.map((alternative) => [alternative, ...where, ...afterCursor])
-  const columns = view === undefined ? order : [...order, view]
+const countMatches = (db: DatabaseSync, query: PagedQuery): number => {
+  const { sql, values } = buildSelects(query, ['count(*) AS matches'], [])
+  return Number(db.prepare(`SELECT sum(matches) AS total FROM (${sql})`).get(...values)?.['total'])
+}
+
+/** Builds one SELECT for each alternative in `oneOf`, and combines them. */
+const buildSelects = (
+  { table, index, where, oneOf = [['true']] }: PagedQuery,
+  columns: readonly string[],
+  extraConditions: readonly SqlCondition[],
+) => {
+  const branches = oneOf.map((alternative) => [alternative, ...where, ...extraConditions])
   const source = index === undefined ? table : `${table} INDEXED BY ${index}`
   const selects = branches.map(
     (conditions) => `SELECT ${columns.join()} FROM ${source} WHERE ${conditions.map(([sql]) => sql).join(' AND ')}`,
   )
-  const sql = `${selects.join(' UNION ALL ')} ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`
-  return { sql, values: branches.flat().flatMap(([, ...values]) => values) }
+  return { sql: selects.join(' UNION ALL '), values: branches.flat().flatMap(([, ...values]) => values) }
+}
+
+/** Builds the SQL for a page. The returned values bind every placeholder except the last one, which is the limit. */
+export const buildPageSql = (query: PagedQuery, after: readonly string[] = []) => {
+  const { order, descending, view } = query
+  const afterCursor: SqlCondition[] =
+    after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
+  const { sql, values } = buildSelects(query, view === undefined ? order : [...order, view], afterCursor)
+  return { sql: `${sql} ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`, values }
 }
 
 /** Encodes the cursor that points after a row. `listName` identifies both the list and its sort order. */

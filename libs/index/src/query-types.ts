@@ -1,8 +1,10 @@
 import type { OperationStatus, RoomFlag, RoomView } from '#room'
+import type { AnyOf } from './paging.js'
 
 export interface RoomFilter {
   readonly status?: 'active' | 'destroyed'
-  readonly owner?: string
+  readonly roomId?: AnyOf
+  readonly owner?: AnyOf
   readonly category?: number
   readonly activityStatus?: number
   readonly isPublicVisible?: boolean

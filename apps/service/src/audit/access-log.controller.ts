@@ -25,9 +25,9 @@ export class AccessLogController {
       'Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
   async listAccesses(@Query() query: ListAccessLogDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
-    const { format, limit, cursor, ...filter } = query
+    const { format, bom, ids, limit, cursor, ...filter } = query
     if (format === 'csv') {
-      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessLogQuery(filter, limit, cursor)))
+      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessLogQuery(filter, limit, cursor, { bom, ids })))
       await this.downloadSender.send(request, reply, lines, attachmentHeaders('room-ledger-access-log.csv'))
       return
     }

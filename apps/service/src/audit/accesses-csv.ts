@@ -1,7 +1,7 @@
-import { formatCsvRow } from '#formats'
+import { writeCsvTable, type CsvColumns, type CsvOptions } from '#formats'
 import type { AccessLogEntry } from '#ledger'
 
-const columns: Readonly<Record<string, (access: AccessLogEntry) => unknown>> = {
+const columns: CsvColumns<AccessLogEntry> = {
   at: ({ at }) => at,
   by: ({ by }) => by.id,
   byKind: ({ by }) => by.kind,
@@ -16,14 +16,17 @@ const columns: Readonly<Record<string, (access: AccessLogEntry) => unknown>> = {
 }
 
 /** Yields a header and then one CSV row (RFC 4180) per access log entry, up to `limit` rows. */
-export async function* accessLogToCsv(accesses: AsyncIterable<AccessLogEntry>, limit = Infinity): AsyncGenerator<string> {
-  yield formatCsvRow(Object.keys(columns))
+export async function* accessLogToCsv(
+  accesses: AsyncIterable<AccessLogEntry>,
+  limit = Infinity,
+  options?: CsvOptions,
+): AsyncGenerator<string> {
   let rowCount = 0
-  for await (const access of accesses) {
-    yield formatCsvRow(Object.values(columns).map((readValue) => readValue(access)))
-    rowCount += 1
+  for await (const line of writeCsvTable(columns, accesses, options)) {
+    yield line
     if (rowCount === limit) {
       return
     }
+    rowCount += 1
   }
 }

@@ -1,7 +1,7 @@
-import { formatCsvRow } from '#formats'
+import { writeCsvTable, type CsvColumns, type CsvOptions } from '#formats'
 import type { Broadcast } from '#room'
 
-const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = {
+const columns: CsvColumns<Broadcast> = {
   roomId: ({ roomId }) => roomId,
   life: ({ life }) => life,
   roomName: ({ roomName }) => roomName,
@@ -31,15 +31,14 @@ const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = 
   onAir: ({ onAir }) => onAir?.map(({ account, seconds }) => `${account}: ${seconds}`).join('; '),
 }
 
+type BroadcastPages = AsyncIterable<readonly Broadcast[]> | Iterable<readonly Broadcast[]>
+
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */
-export async function* broadcastsToCsv(
-  pages: AsyncIterable<readonly Broadcast[]> | Iterable<readonly Broadcast[]>,
-  withByteOrderMark = false,
-): AsyncGenerator<string> {
-  yield `${withByteOrderMark ? '\uFEFF' : ''}${formatCsvRow(Object.keys(columns))}`
+export const broadcastsToCsv = (pages: BroadcastPages, options?: CsvOptions): AsyncGenerator<string> =>
+  writeCsvTable(columns, flattenPages(pages), options)
+
+async function* flattenPages(pages: BroadcastPages): AsyncGenerator<Broadcast> {
   for await (const page of pages) {
-    for (const broadcast of page) {
-      yield formatCsvRow(Object.values(columns).map((readCell) => readCell(broadcast)))
-    }
+    yield* page
   }
 }

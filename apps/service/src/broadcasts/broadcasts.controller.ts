@@ -2,9 +2,10 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { invalidFieldProblem, RequireScopes, type AuthenticatedRequest } from '#platform'
+import { RequireScopes, type AuthenticatedRequest } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
+import { nameCsvFile } from '../common/streaming/file-name.js'
 import { ListBroadcastsDto } from './dto/list-broadcasts.dto.js'
 import { SummarizeBroadcastsDto } from './dto/summarize-broadcasts.dto.js'
 import { ExportBroadcastsQuery } from './queries/export-broadcasts.handler.js'
@@ -28,15 +29,14 @@ export class BroadcastsController {
       '`seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.',
   })
   async listBroadcasts(
-    @Query() { format, bom, ...options }: ListBroadcastsDto,
+    @Query() { format, bom, ids, ...options }: ListBroadcastsDto,
     @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     if (format === 'csv') {
-      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, bom ?? false)))
-      return this.downloads.send(request, reply, lines, attachmentHeaders('broadcasts.csv'))
+      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, { bom, ids })))
+      return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcasts', options)))
     }
-    rejectByteOrderMark(bom)
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
   }
 
@@ -47,7 +47,7 @@ export class BroadcastsController {
       "The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.",
   })
   async sumBroadcasts(
-    @Query() { format, bom, ...options }: SummarizeBroadcastsDto,
+    @Query() { format, bom, ids, ...options }: SummarizeBroadcastsDto,
     @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
@@ -55,16 +55,9 @@ export class BroadcastsController {
       const { items } = unwrapOrThrow(
         await this.queryBus.execute(new SummarizeBroadcastsQuery({ ...options, limit: options.limit ?? Infinity })),
       )
-      const lines = summaryToCsv(items, options.by ?? 'owner', bom ?? false)
-      return this.downloads.send(request, reply, lines, attachmentHeaders('broadcast-summary.csv'))
+      const lines = summaryToCsv(items, options.by ?? 'owner', { bom, ids })
+      return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcast-summary', options)))
     }
-    rejectByteOrderMark(bom)
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options))))
-  }
-}
-
-const rejectByteOrderMark = (bom: boolean | undefined): void => {
-  if (bom !== undefined) {
-    throw invalidFieldProblem('bom', 'can be used only with format=csv')
   }
 }

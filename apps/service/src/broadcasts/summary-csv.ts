@@ -1,4 +1,4 @@
-import { CsvDate, formatCsvRow } from '#formats'
+import { CsvDate, writeCsvTable, type CsvOptions } from '#formats'
 import { isGroupedByOwner, type BroadcastTotals, type TotalsGrouping } from '#index'
 
 const listColumns = (by: TotalsGrouping): readonly (keyof BroadcastTotals)[] => [
@@ -20,15 +20,10 @@ const listColumns = (by: TotalsGrouping): readonly (keyof BroadcastTotals)[] => 
 ]
 
 /** Yields a header line and one line per summary item. The columns have the names of the JSON fields. */
-export async function* summaryToCsv(
-  items: readonly BroadcastTotals[],
-  by: TotalsGrouping,
-  withByteOrderMark: boolean,
-): AsyncGenerator<string> {
-  const columns = listColumns(by)
+export const summaryToCsv = (items: readonly BroadcastTotals[], by: TotalsGrouping, options: CsvOptions): AsyncGenerator<string> => {
   const dayColumn = by === 'day' ? 'key' : 'day'
-  yield `${withByteOrderMark ? '\uFEFF' : ''}${formatCsvRow(columns)}`
-  for (const item of items) {
-    yield formatCsvRow(columns.map((column) => (column === dayColumn ? new CsvDate(item[column]!) : item[column])))
-  }
+  const columns = listColumns(by).map(
+    (name) => [name, (item: BroadcastTotals) => (name === dayColumn ? new CsvDate(item[name]!) : item[name])] as const,
+  )
+  return writeCsvTable(Object.fromEntries(columns), items, options)
 }

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import type { SerializedJson } from '#formats'
+import type { CompletenessMarks } from './completeness.js'
 import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
@@ -17,11 +18,17 @@ export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSo
   return `"${revision}.p${suffix}"`
 }
 
+const hashPage = memoizeByObject((page: SerializedJson<unknown>) => hash('sha256', page.text))
+
 /**
  * Returns the `ETag` for one page of a list. It is a hash of the page content, so changes to rooms on other pages do not affect it.
  * It cannot be used with `If-Match`.
  */
-export const listEtag = memoizeByObject((page: SerializedJson<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
+export const listEtag = (page: SerializedJson<unknown>, { indexLag, expiredBefore }: CompletenessMarks = {}): string => {
+  const isMarked = indexLag !== undefined || expiredBefore !== undefined
+  const digest = isMarked ? hash('sha256', `${hashPage(page)} ${indexLag} ${expiredBefore}`) : hashPage(page)
+  return `"list.${digest.slice(0, 24)}"`
+}
 
 /** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room ETag. */
 export const parseRoomEtag = (tag: string): number | undefined => {

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
+import { withTimeout } from '#platform'
 import type { EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
@@ -17,6 +18,15 @@ export interface RecordedUntil {
    */
   readonly recordedUntil?: string
 }
+
+/** One request's use of the room index. */
+export interface IndexRead {
+  /** Returns how far the data that has been read so far may be behind the log, or undefined if it is complete. */
+  readonly getLag: () => number | undefined
+}
+
+/** Lists are served from the index even if the store does not respond, so measuring the lag must not wait for it. */
+const headTimeoutMs = 1000
 
 /** Gives queries read-your-writes consistency (`minPosition`), and reports when the room index is behind. */
 @Injectable()
@@ -41,13 +51,39 @@ export class ReadConsistencyService {
     return this.waitForPosition('roomIndex', minPosition)
   }
 
-  /** Returns the `indexLag` field of a list response. It queries the store only if the index is known to be behind. */
-  async indexLag(): Promise<IndexLag> {
+  /**
+   * Waits for the room index, and measures its lag. The lag is measured before the query, because an index that catches up during the query
+   * does not make the result complete.
+   * @param options.mustBeComplete Waits for every event in the log, including those of other instances, or returns an error result.
+   */
+  async beginIndexRead(options: {
+    readonly minPosition: string | undefined
+    readonly mustBeComplete: boolean
+  }): Promise<IndexRead | Refusal> {
+    const lastWrittenPosition = this.ledger.lastWrittenPosition()
+    const refusal = await this.waitForIndex(options.minPosition)
+    if (refusal) {
+      return refusal
+    }
+    if (options.mustBeComplete && !(await this.roomIndex.catchUp(maxCatchUpWaitMs))) {
+      return { refused: 'not-caught-up' }
+    }
+    const startPosition = this.roomIndex.position()
+    const { indexLag = 0 } = options.mustBeComplete ? {} : await this.indexLag(lastWrittenPosition)
+    // The position moves backward if a rebuild starts during the request.
+    return { getLag: () => indexLag + calculateReadModelLag(this.roomIndex.position(), startPosition) || undefined }
+  }
+
+  /** Measures the lag of the room index. It queries the store only if the index is catching up or has not reached `requiredPosition`. */
+  async indexLag(requiredPosition = this.ledger.lastWrittenPosition()): Promise<IndexLag> {
     const { position, caughtUp } = this.roomIndex.status()
-    if (caughtUp && position >= this.ledger.lastWrittenPosition()) {
+    if (caughtUp && position >= requiredPosition) {
       return {}
     }
-    const head = await this.store.head()
+    const head = await withTimeout(headTimeoutMs, () => this.store.head()).catch(() => undefined)
+    if (head === undefined) {
+      return { indexLag: Math.max(1, calculateReadModelLag(position, requiredPosition)) }
+    }
     const indexLag = calculateReadModelLag(this.roomIndex.status().position, head)
     return indexLag > 0 ? { indexLag } : {}
   }

@@ -34,7 +34,7 @@ export class RoomQueriesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SerializedJson<RoomsPage> | undefined> {
     const page = unwrapOrThrow(await this.queryBus.execute(new ListRoomsQuery(options)))
-    return respondIfModified(reply, ifNoneMatch, listEtag(page), page)
+    return respondIfModified(reply, ifNoneMatch, listEtag(page, reply.request.getCompletenessMarks?.()), page)
   }
 
   @Get(':roomId')

@@ -26,10 +26,13 @@ import { CREDENTIAL_RESOLVER, SESSION_MANAGER } from '../auth/tokens.js'
 import { CallbackAuth } from '../callbacks/callback-auth.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'
+import { enforceCompleteness } from '../completeness/enforce-completeness.js'
 import { createConsolePlugin, createConsoleNotFoundHook } from '../console/console.plugin.js'
 import { ErasureSync } from '../erasure/erasure-sync.service.js'
+import { RETENTION } from '../erasure/tokens.js'
 import type { InfrastructureOptions } from '../infrastructure/infrastructure.module.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
+import { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { TRACING } from '../infrastructure/tokens.js'
 import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { LifecycleService, type HttpServer } from '../lifecycle.service.js'
@@ -59,6 +62,7 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
     useAbsoluteLocationHeaders(fastify, settings.publicUrl!)
   }
   installAuthentication(app, settings)
+  enforceCompleteness(fastify, { readConsistency: app.get(ReadConsistencyService), retention: app.get(RETENTION) })
   registerStrictJson(fastify)
   observeRequests(fastify, logger)
   app.get<Tracing | undefined>(TRACING)?.traceRequests(fastify)

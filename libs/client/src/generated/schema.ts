@@ -1460,6 +1460,7 @@ export interface components {
       /** @description The new owner's account. At most 32 bytes. */
       newOwner: string
     }
+    Object: Record<string, never>
     DriftBody: {
       /**
        * @description `accept` confirms that the rooms in `hold` are gone. Each one is checked again and recorded as destroyed if it is still missing. No other room is affected. `discard` says that they are not gone, and resets the count to 0.
@@ -2080,6 +2081,8 @@ export interface components {
     /** @description The number of anomalies that have not been reviewed. */
     OpenAnomalies: {
       open: number
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
     }
     ListedCheckpoint: {
       /** @description The number of events that the checkpoint covers. */
@@ -2127,6 +2130,11 @@ export interface components {
       /** Format: date-time */
       until: string | null
       untilWithin?: components['schemas']['Within']
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
@@ -2216,6 +2224,11 @@ export interface components {
       }
       /** @description The callback that reported the event, or null if there was none. It also appears in `content.metadata`. */
       callback: null | components['schemas']['CallbackEvidence']
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     /** @description The credential or person who acknowledged a restore. */
     RestoreRequester: {
@@ -2344,10 +2357,15 @@ export interface components {
     BroadcastsPage: {
       items: components['schemas']['Broadcast'][]
       nextCursor: string | null
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
@@ -2382,8 +2400,13 @@ export interface components {
     Summary: {
       items: components['schemas']['BroadcastSum'][]
       nextCursor: string | null
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     /** @description The callbacks that arrived in one minute. */
     Minute: {
@@ -2432,6 +2455,8 @@ export interface components {
       }
       neverReceived: string[]
       refusals: components['schemas']['RefusedCallback'][]
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
     }
     /** @description A change that no callback has reported. */
     UnreportedChange: {
@@ -2935,6 +2960,11 @@ export interface components {
       events: components['schemas']['CloudEvent'][]
       /** @description Continue reading after this cursor. */
       cursor: string
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     AcknowledgeEventsAnswer: {
       position: string
@@ -2978,8 +3008,13 @@ export interface components {
     OnAirPage: {
       items: components['schemas']['OnAirPeriod'][]
       nextCursor: string | null
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     DriftReport: {
       /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
@@ -3005,6 +3040,8 @@ export interface components {
         at: string
         by: components['schemas']['JsonObject']
       } | null
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
     }
     VendorRoomsItem: {
       roomId: string
@@ -3176,12 +3213,24 @@ export interface components {
       } | null
       confirmation: null | components['schemas']['Confirmation']
       cause: string | null
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     PageOfOperations: {
       items: components['schemas']['Operation'][]
       nextCursor: string | null
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description The number of matches on all pages. Present only with `count=true`. */
+      total?: number
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     ListedRoom: {
       position: string
@@ -3237,10 +3286,17 @@ export interface components {
     RoomsPage: {
       items: components['schemas']['ListedRoom'][]
       nextCursor: string | null
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description The number of matches on all pages. Present only with `count=true`. */
+      total?: number
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     Room: {
       uncertain?: components['schemas']['Uncertain'][]
@@ -3291,6 +3347,11 @@ export interface components {
       destroyedWithin?: components['schemas']['Within']
       destroyCause: string | null
       roomId: string
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
@@ -3463,6 +3524,11 @@ export interface components {
       notes?: string[]
       items: components['schemas']['OwnersItem'][]
       nextCursor: string | null
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     FoundRoom: {
       roomName: string | null
@@ -3484,8 +3550,13 @@ export interface components {
       }[]
       rooms: components['schemas']['FoundRoom'][]
       accounts: components['schemas']['FoundAccount'][]
-      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
     }
     Liveness: {
       status: string
@@ -3543,6 +3614,11 @@ export interface components {
       instance: string
       /** @description The same ID as in the `X-Request-Id` header and in the service's log. */
       requestId: string
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
       /** @description Error messages by field name. */
       errors?: {
         [key: string]: string[]
@@ -3725,16 +3801,6 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
     /** @description Parameters rejected by the vendor */
     'vendor-refused-parameters': {
       headers: {
@@ -3774,6 +3840,16 @@ export interface components {
     /** @description Drift scan not on hold */
     'drift-not-held': {
       headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -3939,6 +4015,11 @@ export interface components {
      */
     'Ledger-Position': string
     /**
+     * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+     * @example 2025-12-26T17:29:16.000Z
+     */
+    'Ledger-Expired-Before': string
+    /**
      * @description The preferences in `Prefer` that were honored.
      * @example wait=10
      */
@@ -4054,8 +4135,8 @@ export interface operations {
         cursor?: string
         /** @description Only rooms with this status. Default: both. */
         status?: 'active' | 'destroyed'
-        /** @description Only rooms that this account owns. */
-        owner?: string
+        /** @description Only rooms that this account owns. Repeat the parameter up to 100 times to match any of the values. */
+        owner?: components['schemas']['Object'] & (string | string[])
         /** @description Only rooms with this tag. */
         category?: number
         /** @description Only rooms with this activity status. */
@@ -4070,6 +4151,10 @@ export interface operations {
         q?: string
         /** @description The sort field. Prefix it with `-` for descending order. */
         sort?: 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
+        /** @description Only the room with this ID. Repeat the parameter up to 100 times to match any of the values. */
+        roomId?: components['schemas']['Object'] & (string | string[])
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
       }
       header?: {
         /**
@@ -4092,6 +4177,7 @@ export interface operations {
       200: {
         headers: {
           ETag: components['headers']['ETag']
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -4140,6 +4226,7 @@ export interface operations {
       304: {
         headers: {
           ETag: components['headers']['ETag']
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content?: never
@@ -4329,6 +4416,7 @@ export interface operations {
         headers: {
           ETag: components['headers']['ETag']
           'Ledger-Position': components['headers']['Ledger-Position']
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -4370,6 +4458,7 @@ export interface operations {
         headers: {
           ETag: components['headers']['ETag']
           'Ledger-Position': components['headers']['Ledger-Position']
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content?: never
@@ -4808,6 +4897,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -4848,6 +4938,11 @@ export interface operations {
           'application/json': {
             items: components['schemas']['RoomHistoryItem'][]
             nextCursor: string | null
+            /**
+             * Format: date-time
+             * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+             */
+            expiredBefore?: string
           }
         }
       }
@@ -4892,6 +4987,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -4953,6 +5049,8 @@ export interface operations {
         requestedBy?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
       }
       header?: {
         /**
@@ -4972,6 +5070,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5039,6 +5138,8 @@ export interface operations {
         requestedBy?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
       }
       header?: {
         /**
@@ -5055,6 +5156,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5129,6 +5231,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Position': components['headers']['Ledger-Position']
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5206,6 +5309,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5228,8 +5332,13 @@ export interface operations {
           'application/json': {
             items: components['schemas']['OwnershipAsOf'][]
             nextCursor: string | null
-            /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
             indexLag?: number
+            /**
+             * Format: date-time
+             * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+             */
+            expiredBefore?: string
           }
         }
       }
@@ -5264,6 +5373,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5298,7 +5408,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5482,7 +5592,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5605,7 +5715,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5643,6 +5753,8 @@ export interface operations {
            */
           'application/json': {
             items: components['schemas']['UnreportedChange'][]
+            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            indexLag?: number
           }
         }
       }
@@ -5650,7 +5762,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5733,6 +5845,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -5759,6 +5872,11 @@ export interface operations {
           'application/json': {
             items: components['schemas']['QuarantinedCallback'][]
             nextCursor: string | null
+            /**
+             * Format: date-time
+             * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+             */
+            expiredBefore?: string
           }
         }
       }
@@ -6729,6 +6847,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -6808,6 +6927,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -7391,6 +7511,8 @@ export interface operations {
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
         bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
       }
       header?: {
         /**
@@ -7407,6 +7529,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -7485,6 +7608,8 @@ export interface operations {
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
         bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
         /** @description How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner. */
         by?: 'owner' | 'day' | 'room' | 'owner-day'
         /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
@@ -7507,6 +7632,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -7583,6 +7709,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -7959,6 +8086,8 @@ export interface operations {
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
         /** @description The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed. */
         size?: number
         /** @description The `size` (number of events) of a checkpoint that you saved earlier. A filtered export then includes a proof that the log is consistent with that checkpoint. NDJSON only. */
@@ -7981,6 +8110,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -8020,6 +8150,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -8085,6 +8216,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -8143,6 +8275,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -8260,6 +8393,12 @@ export interface operations {
   listAccesses: {
     parameters: {
       query?: {
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
         /** @description Return only requests made with the credential that has this ID. */
         by?: string
         /** @description Return only requests made on behalf of this person. */
@@ -8272,8 +8411,6 @@ export interface operations {
         to?: string
         /** @description Whether to include requests that the console sends automatically on page load. Default: false. */
         automatic?: boolean
-        /** @description `json` (default) is paginated, and `csv` is a single file. */
-        format?: 'json' | 'csv'
         /** @description Maximum number of items to return, from 1 to 500. Default: 50 for JSON, and all items for CSV. */
         limit?: number
         /** @description The `nextCursor` of the previous page. JSON only. */
@@ -8379,6 +8516,7 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           [name: string]: unknown
         }
         content: {
@@ -8421,8 +8559,13 @@ export interface operations {
               'implausible-time'?: number
               'events-missing'?: number
             }
-            /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
             indexLag?: number
+            /**
+             * Format: date-time
+             * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+             */
+            expiredBefore?: string
           }
         }
       }
@@ -8471,7 +8614,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

@@ -1,4 +1,6 @@
+import type { CsvIdStyle } from '#formats'
 import { onAirEventTypes, roomEventTypes } from '#room'
+import { QueryCsvIds } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
@@ -48,6 +50,9 @@ export class ExportEventsDto {
 
   @QueryBoolean('Whether to start the file with a byte order mark. CSV only.')
   bom?: boolean
+
+  @QueryCsvIds()
+  ids?: CsvIdStyle
 
   @QueryInteger(
     1,

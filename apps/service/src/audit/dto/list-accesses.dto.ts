@@ -1,8 +1,8 @@
-import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
-export class ListAccessLogDto {
+export class ListAccessLogDto extends CsvFormatDto {
   @OptionalString(Infinity, 'Return only requests made with the credential that has this ID.')
   by?: string
 
@@ -20,9 +20,6 @@ export class ListAccessLogDto {
 
   @QueryBoolean('Whether to include requests that the console sends automatically on page load. Default: false.')
   automatic?: boolean
-
-  @OptionalEnum(['json', 'csv'], '`json` (default) is paginated, and `csv` is a single file.')
-  format?: 'json' | 'csv'
 
   @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500. Default: 50 for JSON, and all items for CSV.')
   limit?: number

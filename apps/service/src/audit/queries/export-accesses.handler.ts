@@ -1,5 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { CsvOptions } from '#formats'
 import type { AccessFilter, AccessLog } from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { accessLogToCsv } from '../accesses-csv.js'
@@ -14,6 +15,7 @@ export class ExportAccessLogQuery extends Query<AsyncGenerator<string> | ApiErro
     readonly limit: number | undefined,
     /** CSV exports are not paginated, so the query fails if a cursor is given. */
     readonly cursor: string | undefined,
+    readonly csvOptions: CsvOptions,
   ) {
     super()
   }
@@ -23,7 +25,7 @@ export class ExportAccessLogQuery extends Query<AsyncGenerator<string> | ApiErro
 export class ExportAccessLogHandler implements IQueryHandler<ExportAccessLogQuery> {
   constructor(@Inject(ACCESS_LOG) private readonly accessLog: AccessLog) {}
 
-  async execute({ filter, limit, cursor }: ExportAccessLogQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
+  async execute({ filter, limit, cursor, csvOptions }: ExportAccessLogQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const refusal = checkTimeRange(filter)
     if (refusal) {
       return refusal
@@ -31,6 +33,6 @@ export class ExportAccessLogHandler implements IQueryHandler<ExportAccessLogQuer
     if (cursor !== undefined) {
       return invalidFieldError('cursor', 'can be used only with format=json')
     }
-    return accessLogToCsv(this.accessLog.listAll(filter), limit)
+    return accessLogToCsv(this.accessLog.listAll(filter), limit, csvOptions)
   }
 }

@@ -82,7 +82,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const signer = { name: origin, privateKey: this.signingKey.privateKey }
     const allLines =
       format === 'csv' || note === undefined
-        ? writeCsv(source, { ...selection, checkpoint }, bom)
+        ? writeCsv(source, { ...selection, checkpoint }, bom, options.ids)
         : writeNdjson(source, { ...selection, checkpoint: { size, note, origin }, signer, after, consistentWith })
     const lines = await prefetchFirstLine(this.reportLoss(allLines))
     return isRefusal(lines) ? lines : { size, lines }

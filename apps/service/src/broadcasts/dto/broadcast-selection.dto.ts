@@ -1,5 +1,4 @@
-import { OptionalEnum } from '../../common/dto/optional-field.js'
-import { OptionalString, OptionalTimeOrDate, QueryBoolean, QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
+import { OptionalString, OptionalTimeOrDate, QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
@@ -21,12 +20,4 @@ export class BroadcastFilterDto {
 
   @QueryTimeZone('The time zone that determines when each day begins')
   zone?: string
-}
-
-export class BroadcastFormatDto {
-  @OptionalEnum(['json', 'csv'], '`json` (the default) returns one page. `csv` returns all matches as one file.')
-  format?: 'json' | 'csv'
-
-  @QueryBoolean('Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8.')
-  bom?: boolean
 }

@@ -1,9 +1,10 @@
 import { IntersectionType } from '@nestjs/swagger'
 import type { BroadcastSort } from '#index'
+import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
-import { BroadcastFilterDto, BroadcastFormatDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto } from './broadcast-selection.dto.js'
 
 class BroadcastFiltersDto extends BroadcastFilterDto {
   @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
@@ -22,4 +23,4 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
   sort?: BroadcastSort
 }
 
-export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, BroadcastFormatDto) {}
+export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, CsvFormatDto) {}

@@ -1,11 +1,12 @@
 import { IntersectionType } from '@nestjs/swagger'
 import type { TotalsGrouping } from '#index'
+import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryInteger } from '../../common/dto/query-fields.js'
 import { MinPositionDto } from '../../common/dto/read.dto.js'
-import { BroadcastFilterDto, BroadcastFormatDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto } from './broadcast-selection.dto.js'
 
-export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, BroadcastFormatDto) {
+export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, CsvFormatDto) {
   @OptionalEnum(
     ['owner', 'day', 'room', 'owner-day'],
     'How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner.',

@@ -1,6 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { yieldIfBusy } from '#async'
+import type { CsvOptions } from '#formats'
 import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import type { Broadcast } from '#room'
@@ -15,7 +16,7 @@ const rowsPerRead = 500
 export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
   constructor(
     readonly options: BroadcastListOptions,
-    readonly withByteOrderMark: boolean,
+    readonly csvOptions: CsvOptions,
   ) {
     super()
   }
@@ -28,13 +29,13 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
     private readonly queryBus: QueryBus,
   ) {}
 
-  async execute({ options, withByteOrderMark }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
-    // Fetch one row first to validate the request and wait for the index. Errors cannot be reported once the download has begun.
+  async execute({ options, csvOptions }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
+    // Fetch one row first to validate the request. Errors cannot be reported once the download has begun.
     const firstRow = await this.queryBus.execute(new ListBroadcastsQuery({ ...options, limit: 1 }))
     if ('refused' in firstRow) {
       return firstRow
     }
-    return broadcastsToCsv(this.readPages(options), withByteOrderMark)
+    return broadcastsToCsv(this.readPages(options), csvOptions)
   }
 
   private async *readPages({ limit = Infinity, ...filter }: BroadcastListOptions): AsyncGenerator<readonly Broadcast[]> {

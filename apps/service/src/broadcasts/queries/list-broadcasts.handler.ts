@@ -12,7 +12,7 @@ import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
 
 export type BroadcastsPage = Page<Broadcast> & IndexLag & RecordedUntil
 
-export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom'>
+export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'>
 
 export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiErrorResult> {
   constructor(readonly options: BroadcastListOptions) {
@@ -28,8 +28,8 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
   ) {}
 
   async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiErrorResult> {
-    const { minPosition, limit = defaultPageSize, ...filter } = options
-    const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(filter)
+    const { limit = defaultPageSize, ...filter } = options
+    const refusal = validateTimeRange(filter)
     if (refusal) {
       return refusal
     }
@@ -39,6 +39,6 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     }
     await this.roomIndex.loadBroadcasts()
     const page = this.roomIndex.listBroadcasts({ limit, ...filter })
-    return isRefusal(page) ? page : { ...page, ...recordedUntil, ...(await this.readConsistency.indexLag()) }
+    return isRefusal(page) ? page : { ...page, ...recordedUntil }
   }
 }

@@ -5,7 +5,7 @@ import type { Page } from '#ledger'
 import { maxVendorClockLeadMs } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
@@ -18,7 +18,7 @@ const maxDays = 1_100
 /** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
 
-export type BroadcastSummaryOptions = Omit<SummarizeBroadcastsDto, 'format' | 'bom'>
+export type BroadcastSummaryOptions = Omit<SummarizeBroadcastsDto, 'format' | 'bom' | 'ids'>
 
 export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorResult> {
   constructor(readonly options: BroadcastSummaryOptions) {
@@ -28,14 +28,11 @@ export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorR
 
 @QueryHandler(SummarizeBroadcastsQuery)
 export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadcastsQuery> {
-  constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
-    private readonly readConsistency: ReadConsistencyService,
-  ) {}
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
   async execute({ options }: SummarizeBroadcastsQuery): Promise<BroadcastSummary | ApiErrorResult> {
-    const { by = 'owner', zone = 'UTC', limit = 500, cursor = 0, minPosition } = options
-    const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(options)
+    const { by = 'owner', zone = 'UTC', limit = 500, cursor = 0 } = options
+    const refusal = validateTimeRange(options)
     if (refusal) {
       return refusal
     }
@@ -60,6 +57,6 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     // Fetch one extra item to detect whether there is another page.
     const totals = from < to ? await this.roomIndex.sumBroadcasts(by, periods, now, { ...options, skip: cursor, limit: limit + 1 }) : []
     const nextCursor = totals.length > limit ? String(cursor + limit) : null
-    return { items: totals.slice(0, limit), nextCursor, ...(await this.readConsistency.indexLag()) }
+    return { items: totals.slice(0, limit), nextCursor }
   }
 }

@@ -1,5 +1,6 @@
 // Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
 
+import { isTimeZone } from 'class-validator'
 import { getStartOfDay } from '#formats'
 
 /** The smallest accepted Unix timestamp in milliseconds (March 1973). A smaller number is most likely in seconds by mistake. */
@@ -29,6 +30,24 @@ export const parseDate = (text: string, zone: string): string | null => {
     return null
   }
   return toTimestamp(getStartOfDay(text, zone))
+}
+
+/** The unambiguous three-letter time zone names. Node also accepts ambiguous ones, such as CST, IST, and BST. */
+const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET', 'CAT', 'EAT', 'JST', 'HST', 'PRC', 'ROC', 'ROK']
+
+export const isUnambiguousTimeZone = (zone: unknown): boolean =>
+  isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || unambiguousAbbreviations.includes(String(zone).toUpperCase()))
+
+/** Restores the plus sign in an offset such as `+08:00`. In a query string, an unencoded plus sign is decoded as a space. */
+export const restorePlusSign = (zone: string): string => zone.replace(/^ (?=\d)/, '+')
+
+/** Parses a time, or a date in the zone that the request names. An invalid zone is left for its own validation rule to report. */
+export const parseTimeOrDate = (text: string, requestedZone: unknown): string | null => {
+  if (!isCalendarDate(text)) {
+    return parseTime(text)
+  }
+  const zone = restorePlusSign(String(requestedZone))
+  return parseDate(text, isUnambiguousTimeZone(zone) ? zone : 'UTC')
 }
 
 /** Checks that the text is a real date. `Date.parse` alone would accept February 30 and treat it as a day in March. */

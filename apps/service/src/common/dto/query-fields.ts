@@ -2,10 +2,10 @@
 // `OptionalString` and `OptionalTime` also work in JSON bodies.
 import { applyDecorators } from '@nestjs/common'
 import { Transform } from 'class-transformer'
-import { IsBoolean, IsIn, IsInt, IsString, isTimeZone, Max, MaxLength, Min, ValidateBy } from 'class-validator'
+import { ArrayMaxSize, IsBoolean, IsIn, IsInt, IsString, Max, MaxLength, Min, ValidateBy } from 'class-validator'
 import { maxVendorClockLeadMs } from '#room'
 import { OptionalField } from './optional-field.js'
-import { parseDate, parseTime } from './parse-time.js'
+import { isUnambiguousTimeZone, parseTime, parseTimeOrDate, restorePlusSign } from './parse-time.js'
 
 /** Parses a string. A value of any other type is left for the validation rules to reject. */
 const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
@@ -17,6 +17,23 @@ const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
  */
 export const OptionalString = (maxLength: number, description: string): PropertyDecorator =>
   OptionalField({ type: String, ...(maxLength < Infinity && { maxLength }), description }, IsString(), MaxLength(maxLength))
+
+const maxRepetitions = 100
+
+/** A parameter that may be repeated. Its value becomes an array. Blank values are dropped, like any other blank filter. */
+export const RepeatableString = (description: string, ...rules: readonly PropertyDecorator[]): PropertyDecorator =>
+  OptionalField(
+    {
+      oneOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, maxItems: maxRepetitions }],
+      description: `${description} Repeat the parameter up to ${maxRepetitions} times to match any of the values.`,
+    },
+    Transform(({ value }: { value: string | string[] }) => {
+      const values = [value].flat().filter((text) => text.trim() !== '')
+      return values.length > 0 ? values : undefined
+    }),
+    ArrayMaxSize(maxRepetitions, { message: `$property may be repeated at most ${maxRepetitions} times` }),
+    ...rules,
+  )
 
 export const QueryInteger = (minimum: number, maximum: number, description: string): PropertyDecorator =>
   OptionalField(
@@ -56,11 +73,9 @@ export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
       description: `${description} Also accepts Unix milliseconds or a date. Dates use the time zone in the \`zone\` parameter.`,
     },
     IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
-    Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) => {
-      // An invalid zone is not reported here, because the `zone` parameter has its own validation rule.
-      const zone = restorePlusSign(String(obj.zone))
-      return typeof value === 'string' ? (parseTime(value) ?? parseDate(value, isUnambiguousTimeZone(zone) ? zone : 'UTC')) : value
-    }),
+    Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) =>
+      typeof value === 'string' ? parseTimeOrDate(value, obj.zone) : value,
+    ),
   )
 
 /** A timestamp that must not be in the future. A small tolerance is allowed, because the vendor's clock may be ahead of ours. */
@@ -75,15 +90,6 @@ export const OptionalPastTime = (description: string): PropertyDecorator =>
     }),
     OptionalTime(description),
   )
-
-/** The unambiguous three-letter time zone names. Node also accepts ambiguous ones, such as CST, IST, and BST. */
-const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET', 'CAT', 'EAT', 'JST', 'HST', 'PRC', 'ROC', 'ROK']
-
-const isUnambiguousTimeZone = (zone: unknown): boolean =>
-  isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || unambiguousAbbreviations.includes(String(zone).toUpperCase()))
-
-/** Restores the plus sign in an offset such as `+08:00`. In a query string, an unencoded plus sign is decoded as a space. */
-const restorePlusSign = (zone: string): string => zone.replace(/^ (?=\d)/, '+')
 
 export const QueryTimeZone = (description: string): PropertyDecorator =>
   OptionalField(

@@ -1,5 +1,5 @@
 // Query parameters that many read endpoints share.
-import { OptionalPastTime, OptionalString, QueryInteger } from './query-fields.js'
+import { OptionalPastTime, OptionalString, QueryBoolean, QueryInteger } from './query-fields.js'
 
 export const defaultPageSize = 50
 
@@ -17,6 +17,11 @@ export class PageDto extends MinPositionDto {
 
   @OptionalString(2000, 'The `nextCursor` of the previous page.')
   cursor?: string
+}
+
+export class CountDto {
+  @QueryBoolean('Adds `total`, the number of matches on all pages.')
+  count?: boolean
 }
 
 /** The parameters of a point-in-time query. `at` filters events by when they occurred, and `knownAt` by when they were recorded. */

@@ -1,19 +1,23 @@
 import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
-import { IsNotEmpty, IsString, ValidateBy } from 'class-validator'
+import { IsNotEmpty, IsString, ValidateBy, type ValidationOptions } from 'class-validator'
 import { NoControlCharacters } from '#platform'
 import { collapseErasureAliases, maxRoomIdBytes } from '../path-parameter.js'
 import { noControlCharactersPattern } from './body-fields.js'
 import { OptionalField } from './optional-field.js'
+import { RepeatableString } from './query-fields.js'
 
-const HasRoomIdLength = (): PropertyDecorator =>
-  ValidateBy({
-    name: 'maxLength',
-    validator: {
-      validate: (value) => typeof value === 'string' && [...collapseErasureAliases(value)].length <= maxRoomIdBytes,
-      defaultMessage: () => `$property must be shorter than or equal to ${maxRoomIdBytes} characters`,
+const HasRoomIdLength = (options?: ValidationOptions): PropertyDecorator =>
+  ValidateBy(
+    {
+      name: 'maxLength',
+      validator: {
+        validate: (value) => typeof value === 'string' && [...collapseErasureAliases(value)].length <= maxRoomIdBytes,
+        defaultMessage: () => `$property must be shorter than or equal to ${maxRoomIdBytes} characters`,
+      },
     },
-  })
+    options,
+  )
 
 const HasRoomIdByteLength = (): PropertyDecorator =>
   ValidateBy({
@@ -27,6 +31,9 @@ const HasRoomIdByteLength = (): PropertyDecorator =>
 /** Declares an optional room ID field. The ID may exceed the vendor's length limit if it contains the alias of an erased account. */
 export const OptionalRoomId = (description: string): PropertyDecorator =>
   OptionalField({ type: String, description }, IsString(), HasRoomIdLength())
+
+/** Like `OptionalRoomId`, for a query parameter that may be repeated. */
+export const RepeatableRoomId = (description: string): PropertyDecorator => RepeatableString(description, HasRoomIdLength({ each: true }))
 
 /** Like `OptionalRoomId`, for a required parameter. */
 export const RequiredRoomId = (description: string): PropertyDecorator =>

@@ -1,5 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import { createFairScheduler, type AuthenticatedRequest } from '#platform'
+import { assertIndexComplete, expiredBeforeHeader } from '../completeness.js'
 import { ConcurrentStreamLimiter } from './credential-quota.js'
 import { respondToHeadRequest, streamResponse } from './stream-response.js'
 
@@ -15,6 +16,8 @@ export interface DownloadSenderOptions {
   /** Called if a download fails after its response has begun. */
   readonly onError?: (error: unknown) => void
 }
+
+type DownloadRequest = Pick<AuthenticatedRequest, 'method' | 'requester' | 'recordResponse' | 'getCompletenessMarks'>
 
 /** Lines are sent in chunks of about this many characters. */
 const chunkLength = 64 * 1024
@@ -47,10 +50,10 @@ export class DownloadSender {
   /**
    * Sends the lines as the response. If the download cannot be completed, the connection is destroyed, so that the client does not
    * mistake a partial file for a whole one.
-   * @throws Problem 429 or 503, before anything is sent, if there are too many downloads.
+   * @throws Problem 429 or 503, before anything is sent, if there are too many downloads or the room index is behind.
    */
   async send(
-    request: Pick<AuthenticatedRequest, 'method' | 'requester' | 'recordResponse'>,
+    request: DownloadRequest,
     reply: FastifyReply,
     lines: AsyncGenerator<string>,
     headers: Readonly<Record<string, string>>,
@@ -59,12 +62,13 @@ export class DownloadSender {
     const isHead = request.method === 'HEAD'
     let releaseSlot: (() => void) | undefined
     try {
+      assertIndexComplete(request)
       releaseSlot = isHead ? undefined : this.quota.acquire(request.requester)
       await request.recordResponse?.(200)
       if (isHead) {
         return respondToHeadRequest(reply, headers)
       }
-      const chunks = (): AsyncGenerator<string> => this.joinIntoChunks(lines, request.requester?.id ?? '')
+      const chunks = (): AsyncGenerator<string> => this.joinIntoChunks(lines, request, reply.getHeader(expiredBeforeHeader))
       const outcome = await streamResponse(reply, { headers, chunks, stallTimeoutMs, signal: shutdownSignal })
       if (outcome.reason === 'complete') {
         reply.raw.end()
@@ -80,16 +84,25 @@ export class DownloadSender {
     }
   }
 
-  private async *joinIntoChunks(lines: AsyncGenerator<string>, credentialId: string): AsyncGenerator<string> {
+  private async *joinIntoChunks(lines: AsyncGenerator<string>, request: DownloadRequest, announcedExpiry: unknown): AsyncGenerator<string> {
+    // A rebuild or a retention run that starts during the download removes rows that have not been sent yet.
+    const assertStillComplete = (): void => {
+      assertIndexComplete(request)
+      if (request.getCompletenessMarks?.().expiredBefore !== announcedExpiry) {
+        throw new Error('Retention emptied part of the requested period during the download.')
+      }
+    }
     let chunk = ''
     for await (const line of lines) {
       chunk += line
       if (chunk.length >= chunkLength) {
+        assertStillComplete()
         yield chunk
         chunk = ''
-        await this.waitForNextChunk(credentialId)
+        await this.waitForNextChunk(request.requester?.id ?? '')
       }
     }
+    assertStillComplete()
     yield chunk
   }
 }

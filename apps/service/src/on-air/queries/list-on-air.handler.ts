@@ -5,7 +5,7 @@ import { isRefusal, type Page, type RoomLedger } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { ListOnAirDto } from '../dto/list-on-air.dto.js'
 
@@ -25,12 +25,11 @@ export class ListOnAirPeriodsHandler implements IQueryHandler<ListOnAirPeriodsQu
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    private readonly readConsistency: ReadConsistencyService,
   ) {}
 
   async execute({ roomId, options }: ListOnAirPeriodsQuery): Promise<OnAirPage | ApiErrorResult> {
-    const { minPosition, limit = defaultPageSize, ...filter } = options
-    const refusal = validateTimeRange(filter) ?? (await this.readConsistency.waitForIndex(minPosition))
+    const { limit = defaultPageSize, ...filter } = options
+    const refusal = validateTimeRange(filter)
     if (refusal) {
       return refusal
     }
@@ -41,7 +40,7 @@ export class ListOnAirPeriodsHandler implements IQueryHandler<ListOnAirPeriodsQu
     if (page.items.length === 0 && !(await this.isKnownRoom(roomId))) {
       return this.ledger.unknownRoomRefusal(roomId)
     }
-    return { ...page, ...(await this.readConsistency.indexLag()) }
+    return page
   }
 
   private async isKnownRoom(roomId: string): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { IntersectionType } from '@nestjs/swagger'
 import type { OperationStatus } from '#room'
 import { OptionalString, OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
-import { PageDto } from '../../common/dto/read.dto.js'
+import { CountDto, PageDto } from '../../common/dto/read.dto.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 class OperationFiltersDto {
@@ -21,4 +21,4 @@ class OperationFiltersDto {
   since?: string
 }
 
-export class ListOperationsDto extends IntersectionType(PageDto, OperationFiltersDto) {}
+export class ListOperationsDto extends IntersectionType(PageDto, OperationFiltersDto, CountDto) {}

@@ -2,15 +2,16 @@ import { IntersectionType } from '@nestjs/swagger'
 import type { RoomSort } from '#index'
 import { int32Range } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
-import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
-import { PageDto } from '../../common/dto/read.dto.js'
+import { OptionalString, OptionalTime, QueryBoolean, QueryInteger, RepeatableString } from '../../common/dto/query-fields.js'
+import { CountDto, PageDto } from '../../common/dto/read.dto.js'
+import { RepeatableRoomId } from '../../common/dto/room-id-field.js'
 
 class RoomFiltersDto {
   @OptionalEnum(['active', 'destroyed'], 'Only rooms with this status. Default: both.')
   status?: 'active' | 'destroyed'
 
-  @OptionalString(Infinity, 'Only rooms that this account owns.')
-  owner?: string
+  @RepeatableString('Only rooms that this account owns.')
+  owner?: string | string[]
 
   @QueryInteger(int32Range.minimum, int32Range.maximum, 'Only rooms with this tag.')
   category?: number
@@ -37,6 +38,9 @@ class RoomFiltersDto {
     'The sort field. Prefix it with `-` for descending order.',
   )
   sort?: RoomSort
+
+  @RepeatableRoomId('Only the room with this ID.')
+  roomId?: string | string[]
 }
 
-export class ListRoomsDto extends IntersectionType(PageDto, RoomFiltersDto) {}
+export class ListRoomsDto extends IntersectionType(PageDto, RoomFiltersDto, CountDto) {}

@@ -1,9 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex } from '#index'
-import { isRefusal, readOwnershipsAsOf, type OwnershipAsOf, type Page, type Refusal, type RoomLedger } from '#ledger'
+import { readOwnershipsAsOf, type OwnershipAsOf, type Page, type Refusal, type RoomLedger } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 
@@ -21,19 +21,13 @@ export class ListOwnershipsHandler implements IQueryHandler<ListOwnershipsQuery>
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    private readonly readConsistency: ReadConsistencyService,
   ) {}
 
   async execute({ account, options }: ListOwnershipsQuery): Promise<(Page<OwnershipAsOf> & IndexLag) | Refusal> {
-    const { minPosition, limit = defaultPageSize, cursor, at, knownAt } = options
-    const refusal = await this.readConsistency.waitForIndex(minPosition)
-    if (refusal) {
-      return refusal
-    }
+    const { limit = defaultPageSize, cursor, at, knownAt } = options
     const isPointInTime = at !== undefined || knownAt !== undefined
-    const page = isPointInTime
+    return isPointInTime
       ? await readOwnershipsAsOf(this.roomIndex, this.ledger, account, { limit, cursor, at, knownAt })
       : this.roomIndex.ownerships(account, { limit, cursor })
-    return isRefusal(page) ? page : { ...page, ...(await this.readConsistency.indexLag()) }
   }
 }

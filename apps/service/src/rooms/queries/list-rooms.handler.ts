@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { SerializedJson } from '#formats'
-import type { RoomIndex, IndexedRoom } from '#index'
+import type { RoomIndex, IndexedRoom, MatchCount } from '#index'
 import { isRefusal, encodeRoomPosition, type Page, type PageCache, type Refusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
@@ -13,7 +13,7 @@ interface ListedRoom extends IndexedRoom {
   readonly position: string
 }
 
-export type RoomsPage = Page<ListedRoom> & IndexLag & RecordedUntil
+export type RoomsPage = Page<ListedRoom> & MatchCount & IndexLag & RecordedUntil
 
 export class ListRoomsQuery extends Query<SerializedJson<RoomsPage> | Refusal> {
   constructor(readonly options: ListRoomsDto) {
@@ -30,27 +30,16 @@ export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
   ) {}
 
   async execute({ options }: ListRoomsQuery): Promise<SerializedJson<RoomsPage> | Refusal> {
-    const { minPosition, limit = defaultPageSize, ...filter } = options
-    const refusal = await this.readConsistency.waitForIndex(minPosition)
-    if (refusal) {
-      return refusal
-    }
+    const { minPosition: _awaited, limit = defaultPageSize, ...filter } = options
     const recordedUntil = await this.readConsistency.recordedUntil(filter.recordedSince)
     if (isRefusal(recordedUntil)) {
       return recordedUntil
     }
 
     const indexVersion = `${this.roomIndex.fileId()} ${this.roomIndex.status().position}`
-    const page = await this.pageCache.getOrLoad(['rooms', limit, filter, recordedUntil], indexVersion, async () =>
+    return this.pageCache.getOrLoad(['rooms', limit, filter, recordedUntil], indexVersion, async () =>
       this.readPage({ limit, ...filter }, recordedUntil),
     )
-    if (isRefusal(page)) {
-      return page
-    }
-
-    // The lag is not cached with the page, because it can change while the page stays the same.
-    const lag = await this.readConsistency.indexLag()
-    return lag.indexLag === undefined ? page : new SerializedJson({ ...page.parse(), ...lag })
   }
 
   private readPage(filter: Parameters<RoomIndex['listRooms']>[0], recordedUntil: RecordedUntil): RoomsPage | Refusal {

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex, SearchResults } from '#index'
-import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 
 /** @schemaName SearchAnswer */
@@ -20,15 +20,12 @@ export class SearchQuery extends Query<SearchResult> {
 
 @QueryHandler(SearchQuery)
 export class SearchHandler implements IQueryHandler<SearchQuery> {
-  constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
-    private readonly readConsistency: ReadConsistencyService,
-  ) {}
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
   async execute({ searchText, limit }: SearchQuery): Promise<SearchResult> {
     const roomsAndAccounts = searchText === '' ? { rooms: [], accounts: [] } : this.roomIndex.search(searchText, limit)
     const operation = this.roomIndex.findOperation(searchText)
     const operations = operation ? [{ operationId: searchText, ...operation }] : []
-    return { ...roomsAndAccounts, operations, ...(await this.readConsistency.indexLag()) }
+    return { ...roomsAndAccounts, operations }
   }
 }

@@ -1,5 +1,5 @@
 import { describeMissingRanges, parseRestoreRecord, type RestoreRecord } from '#audit'
-import { formatCsvRow } from '#formats'
+import { formatCsvLine, formatCsvRow, type CsvIdStyle } from '#formats'
 import { getRoomIdOfStream } from '#room'
 import { getFieldAtPath } from '../filter.js'
 import { readEventsForExport, type EventSelection, type ExportSource } from './select-leaves.js'
@@ -39,7 +39,7 @@ export const csvColumns: readonly string[] = Object.keys(columns)
  * checkpoint, every row contains a note that says so.
  * @param bom Adds a byte order mark, for programs that otherwise do not recognize UTF-8.
  */
-export async function* writeCsv(source: ExportSource, request: EventSelection, bom = false): AsyncGenerator<string> {
+export async function* writeCsv(source: ExportSource, request: EventSelection, bom = false, ids?: CsvIdStyle): AsyncGenerator<string> {
   yield `${bom ? '\uFEFF' : ''}${formatCsvRow(csvColumns)}`
   const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
   const missingEvents = request.missingEvents?.length ? ` Events are missing: ${describeMissingRanges(request.missingEvents)}.` : ''
@@ -59,8 +59,9 @@ export async function* writeCsv(source: ExportSource, request: EventSelection, b
     }
     const roomId = getRoomIdOfStream(event.stream)
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
-    yield formatCsvRow(
+    yield formatCsvLine(
       Object.values(columns).map((paths) => paths.map((path) => getFieldAtPath(fields, path)).find((value) => value !== undefined)),
+      ids,
     )
     rowCount += 1
   }

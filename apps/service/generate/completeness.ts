@@ -1,0 +1,24 @@
+import type { CompletenessRules } from '../src/completeness/route-rules.js'
+import type { JsonSchema } from './response-schemas.js'
+
+const indexLagSchema = {
+  type: 'integer',
+  description:
+    'Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.',
+}
+
+export const expiredBeforeSchema = {
+  type: 'string',
+  format: 'date-time',
+  description: 'Present if the request covers time that retention has emptied. Data from before this time may be missing.',
+}
+
+/** Adds the fields that `enforceCompleteness` can append to a response. The schema is modified in place. */
+export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRules, named: Readonly<Record<string, JsonSchema>>): void => {
+  const { properties } = named[String(schema['$ref']).split('/').at(-1)!] ?? schema
+  Object.assign(
+    properties as object,
+    rules.readsIndex && { indexLag: indexLagSchema },
+    rules.canExpire && { expiredBefore: expiredBeforeSchema },
+  )
+}

@@ -1,0 +1,26 @@
+import type { FastifyRequest } from 'fastify'
+import { unwrapOrThrow } from './errors/refusals.js'
+
+/** The fields that mark a response as incomplete. `completeness/enforce-completeness.ts` adds them to JSON responses. */
+export interface CompletenessMarks {
+  /** How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. */
+  readonly indexLag?: number | undefined
+  /** The retention cutoff, if the request covers time before it. */
+  readonly expiredBefore?: string | undefined
+}
+
+export const expiredBeforeHeader = 'Ledger-Expired-Before'
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Returns the marks for the data that has been read so far. Absent on routes whose responses are always complete. */
+    getCompletenessMarks?: () => CompletenessMarks
+  }
+}
+
+/** Rejects the request with 503 if the room index lacks events. It guards formats that cannot carry `indexLag`. */
+export const assertIndexComplete = (request: Pick<FastifyRequest, 'getCompletenessMarks'>): void => {
+  if (request.getCompletenessMarks?.().indexLag !== undefined) {
+    unwrapOrThrow({ refused: 'not-caught-up' } as const)
+  }
+}

@@ -1,0 +1,86 @@
+import { parseTime, parseTimeOrDate } from '../common/dto/parse-time.js'
+
+/** The reasons why the response of a GET route can be incomplete. */
+export interface CompletenessRules {
+  /** The response depends on the room index, which can be behind the event log. */
+  readonly readsIndex: boolean
+  /** The response covers data that retention can empty. */
+  readonly canExpire: boolean
+  /** Without a time parameter, the response describes only the present. */
+  readonly isCurrentByDefault: boolean
+}
+
+// Both rules apply to every GET route under /v1 that is not exempted here, so a new route cannot be silently incomplete.
+// In a path, `{}` is a parameter, and a trailing `/*` matches the path and everything below it.
+
+/** Routes that read neither the room index nor data that expires. `/v1/status` reports the state of both in its own fields. */
+const unrelatedPaths = [
+  '/v1/audit/access-log',
+  '/v1/audit/checkpoints/*',
+  '/v1/audit/proofs/*',
+  '/v1/audit/public-key',
+  '/v1/audit/public-keys',
+  '/v1/audit/restores',
+  '/v1/consumers/*',
+  '/v1/erasures/*',
+  '/v1/forwards',
+  '/v1/keys',
+  '/v1/legal-holds/*',
+  '/v1/projections',
+  '/v1/status',
+  '/v1/vendor/*',
+  '/v1/webhooks/*',
+]
+
+/** Routes that read their result from the event log, so they are complete even while the index is behind. */
+const eventLogPaths = [
+  '/v1/audit/events/{}',
+  '/v1/audit/export',
+  '/v1/audit/owner',
+  '/v1/audit/report',
+  '/v1/events/*',
+  '/v1/operations/{}',
+  '/v1/quarantine',
+  '/v1/rooms/{}',
+  '/v1/rooms/{}/history',
+  '/v1/rooms/{}/owners',
+]
+
+/** Routes that report on the running service, and never on the past. */
+const monitoringPaths = ['/v1/audit/anomalies/open', '/v1/callbacks/*', '/v1/drift']
+
+const singleRecordPaths = ['/v1/audit/events/{}', '/v1/audit/owner', '/v1/operations/{}', '/v1/rooms/{}']
+
+/** Returns the rules for a GET route, or undefined if it is always complete. `route` is in Fastify's or OpenAPI's notation. */
+export const findCompletenessRules = (route: string): CompletenessRules | undefined => {
+  const path = route.replaceAll(/:\w+|\{\w+\}/g, '{}')
+  const isOneOf = (patterns: readonly string[]): boolean =>
+    patterns.some((pattern) => (pattern.endsWith('/*') ? `${path}/`.startsWith(pattern.slice(0, -1)) : path === pattern))
+  if (!path.startsWith('/v1/') || isOneOf(unrelatedPaths)) {
+    return undefined
+  }
+  return { readsIndex: !isOneOf(eventLogPaths), canExpire: !isOneOf(monitoringPaths), isCurrentByDefault: isOneOf(singleRecordPaths) }
+}
+
+export type RawQuery = Readonly<Record<string, unknown>>
+
+/** Returns true if a request covers any time before `cutoff`. */
+export const reachesBefore = (cutoff: string, route: string, query: RawQuery, isCurrentByDefault: boolean): boolean => {
+  const readTime = (name: string): string | null => parseTimeOrDate(String(query[name]), query['zone'])
+  if (route.startsWith('/v1/events')) {
+    // A cursor says nothing about time, and its reader has already received the events before it.
+    const after = String(query['lastEventId'] ?? query['after'] ?? 'start')
+    return after === 'start' || (parseTime(after) ?? cutoff) < cutoff
+  }
+  if (query['status'] === 'active' || query['status'] === 'live') {
+    return false
+  }
+  const [at, knownAt] = [readTime('at'), readTime('knownAt')]
+  if ((at ?? cutoff) < cutoff || (knownAt ?? cutoff) < cutoff) {
+    return true
+  }
+  // A history or an owner trail lists everything up to `at`. The other routes describe only that moment.
+  const moment = /\/(history|owners)$/.test(route) ? null : at
+  const start = moment ?? readTime('from') ?? readTime('since') ?? readTime('updatedSince')
+  return start === null ? !isCurrentByDefault : start < cutoff
+}
