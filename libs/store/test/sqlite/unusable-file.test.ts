@@ -54,7 +54,7 @@ describe('opening a file that is not a usable store', () => {
           `CREATE TABLE t (n); PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion + 1}`,
         ),
       reason: 'newerFormat',
-      expectedMessage: /newer release \(format 3; this release supports up to 2\)/,
+      expectedMessage: /newer release \(format 4; this release supports up to 3\)/,
     },
     {
       name: 'a newer format that is recorded only in the write-ahead log',
