@@ -29,6 +29,7 @@ export const createFeed = (options: FeedOptions) => {
   const shutdown = new AbortController()
   const cursors = createCursorResolver(store, options.timeIndexStream)
   const tail = createLogTail(store, cursors, maxEntries, logger, shutdown.signal)
+  store.invalidation.subscribe(tail.reset)
   const createCollector = createEventCollectorFactory(store, cursors, baseUrl)
   const streamEvents = createSseStreamer(tail, createCollector, heartbeatMs)
   const withShutdown = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, shutdown.signal])
@@ -67,8 +68,6 @@ export const createFeed = (options: FeedOptions) => {
      * @throws StoreUnavailableError
      */
     getCursorEncoder: cursors.getEncoder,
-    /** Discards the buffered events. Call this after events have been rewritten in the store. */
-    clearCache: tail.reset,
     countBacklog: createBacklogCounter(store, tail),
     /** Ends all event streams and long polls. */
     stop: (): void => shutdown.abort(),

@@ -123,8 +123,8 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     } else if (problem !== previous.problem) {
       logger?.info({ stream }, `Stream ${stream} is back to normal`)
     }
-    // If `$maxCount` is set, every append hides the stream's oldest event. Do not clear the caches in that case, because clearing them on
-    // every append would slow down all other rooms.
+    // If `$maxCount` is set, every append hides the stream's oldest event. Do not invalidate the stream in that case, because each
+    // invalidation also empties the feed's buffer.
     const isSlidingWindow = streamsWithNewEvents.delete(stream) && problem === 'limited'
     return problem !== previous.problem || (problem !== null && firstRevision !== previous.firstRevision && !isSlidingWindow)
   }
@@ -140,14 +140,16 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     isWatched: (stream: string): boolean => watchedStreams.has(stream),
     isCheckDue: (): boolean => watchedStreams.size > 0 && selectDue.get(Date.now() - recheckIntervalMs, 1) !== undefined,
 
-    /** Checks the watched streams that have changed or are due for a recheck. Returns true if cached copies of rooms are outdated. */
-    refresh: async (): Promise<boolean> => {
-      let isCacheOutdated = false
+    /** Checks the watched streams that have changed or are due for a recheck. Returns the streams whose cached data is outdated. */
+    refresh: async (): Promise<readonly string[]> => {
+      const outdatedStreams: string[] = []
       const rows = watchedStreams.size > 0 ? selectDue.all(Date.now() - recheckIntervalMs, maxRechecksPerRound) : []
       for (const { stream, hasChanged, ...previous } of rows) {
-        isCacheOutdated = (await check(String(stream), previous as unknown as StreamCondition, hasChanged === 1)) || isCacheOutdated
+        if (await check(String(stream), previous as unknown as StreamCondition, hasChanged === 1)) {
+          outdatedStreams.push(String(stream))
+        }
       }
-      return isCacheOutdated
+      return outdatedStreams
     },
 
     /** Reports events that another program wrote to our streams. For each stream in the batch, the last such event is stored and logged. */

@@ -32,7 +32,7 @@ const maxCachedItems = 100_000
 /** Called when a new room event confirms an operation. */
 export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
-export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
+export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'onTruncated'> {
   /** Returns the stored snapshot of a room's state, if there is one. */
   readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
   /** Returns a recent state of a room without reading its stream. See `AggregateStoreOptions.guessState`. */
@@ -71,7 +71,6 @@ export const createRoomLedger = (
   const timelines = new TimelineCache({
     store,
     factsPerSegment,
-    cacheEpoch: options.cacheEpoch,
     loadRoom: (roomId) => rooms.load(toRoomStreamName(roomId)),
     onBuilt: async (timeline) => {
       if (isCompacted(timeline.room) && !(await matchesCurrentState(timeline))) {
@@ -106,9 +105,6 @@ export const createRoomLedger = (
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
     loadCurrent,
 
-    /** Changes whenever cached events may be outdated, for example after a backup was restored on the server. */
-    cacheEpoch: (): unknown => options.cacheEpoch?.(),
-
     unchangedChecks: new UnchangedRoomCache(),
 
     /**
@@ -117,9 +113,6 @@ export const createRoomLedger = (
      */
     queryTimeline: <Result>(roomId: string, run: (timeline: RoomTimeline) => Promise<Result>): Promise<Result> =>
       timelines.query(roomId, run),
-
-    /** Drops the cached timelines, which contain personal data. */
-    clearTimelines: (): void => timelines.clear(),
 
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
     lastWrittenPosition: (): bigint => newestPosition,

@@ -1,16 +1,14 @@
-import { LRUCache } from 'lru-cache'
 import type { Compaction, VersionedState } from './aggregate.js'
 import type { EventStore } from './event-store.js'
+import { StreamCache } from './stream-cache.js'
 
 export interface AggregateCacheOptions<State> {
-  /** The cache is cleared whenever this store rewrites events, for example to erase personal data. */
+  /** A state is dropped when this store invalidates its stream, for example after an erasure. */
   readonly store: EventStore
   /** Returns how much a state counts toward `maxWeight`, in any unit. Default: 1 for each state. */
   readonly weigh?: (state: State) => number
   /** The total weight above which the least recently used states are evicted. Default: 10,000. */
   readonly maxWeight?: number
-  /** When this function's return value changes, the cache is cleared on the next load. */
-  readonly cacheEpoch?: () => unknown
 }
 
 export interface CacheEntry<State> {
@@ -36,25 +34,17 @@ const keepFullGrowthFactor = 1.125
 
 /** An LRU cache of aggregate states, keyed by stream. States reflect only durable events, and are compacted when they are cached. */
 export class AggregateCache<State> {
-  readonly #entries: LRUCache<string, CacheEntry<State>>
+  readonly #entries: StreamCache<CacheEntry<State>>
   readonly #compaction: Compaction<State>
-  readonly #currentEpoch: () => unknown
-  readonly #eventStore: EventStore
-  #epoch: unknown
-  #rewriteVersion: number | undefined
-  #generation = 0
 
-  constructor(compaction: Compaction<State>, options: AggregateCacheOptions<State>) {
-    const { weigh = () => 1, maxWeight = 10_000, cacheEpoch = () => undefined } = options
-    this.#entries = new LRUCache({
-      maxSize: maxWeight,
-      sizeCalculation: ({ latest }) => Math.max(1, Math.ceil(weigh(latest.state))),
-    })
+  constructor(compaction: Compaction<State>, { store, weigh = () => 1, maxWeight = 10_000 }: AggregateCacheOptions<State>) {
+    this.#entries = new StreamCache({ invalidation: store.invalidation, maxSize: maxWeight, sizeOf: ({ latest }) => weigh(latest.state) })
     this.#compaction = compaction
-    this.#currentEpoch = cacheEpoch
-    this.#epoch = cacheEpoch()
-    this.#eventStore = options.store
-    this.#rewriteVersion = options.store.rewriteVersion?.()
+  }
+
+  /** Read this before computing a state, and pass it to `set` or `setFull`. See `StreamCache`. */
+  get version(): number {
+    return this.#entries.version
   }
 
   get(stream: string): CacheEntry<State> | undefined {
@@ -62,42 +52,21 @@ export class AggregateCache<State> {
   }
 
   /** Caches a state. The state is compacted first, unless its full history was needed recently. */
-  set(stream: string, generation: number, latest: VersionedState<State>, confirmed = latest): void {
-    this.#store(stream, generation, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
+  set(stream: string, version: number, latest: VersionedState<State>, confirmed = latest): void {
+    this.#store(stream, version, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
   }
 
   /** Stores a state whose full history was just needed, and postpones its compaction. */
-  setFull(stream: string, generation: number, full: VersionedState<State>): void {
-    this.#store(stream, generation, full, full, full.revision * keepFullGrowthFactor)
+  setFull(stream: string, version: number, full: VersionedState<State>): void {
+    this.#store(stream, version, full, full, full.revision * keepFullGrowthFactor)
   }
 
   delete(stream: string): void {
     this.#entries.delete(stream)
   }
 
-  /**
-   * Clears the cache if `cacheEpoch` changed or events were rewritten.
-   *
-   * @returns The cache generation, a counter that changes whenever the cache is cleared. Get it before computing a state, and pass it to
-   * `set` or `setFull`. Both methods ignore a state from an earlier generation, because that state may contain erased data.
-   */
-  clearIfEpochChanged(): number {
-    const epoch = this.#currentEpoch()
-    const rewriteVersion = this.#eventStore.rewriteVersion?.()
-    if (epoch !== this.#epoch || rewriteVersion !== this.#rewriteVersion) {
-      this.#entries.clear()
-      this.#epoch = epoch
-      this.#rewriteVersion = rewriteVersion
-      this.#generation += 1
-    }
-    return this.#generation
-  }
-
-  #store(stream: string, generation: number, latest: VersionedState<State>, confirmed: VersionedState<State>, keepFullUntil: number): void {
-    if (generation !== this.clearIfEpochChanged()) {
-      return
-    }
+  #store(stream: string, version: number, latest: VersionedState<State>, confirmed: VersionedState<State>, keepFullUntil: number): void {
     const stored = latest.revision < keepFullUntil ? latest : { ...latest, state: this.#compaction.compact(latest.state) }
-    this.#entries.set(stream, { latest: stored, confirmed: confirmed === latest ? stored : confirmed, keepFullUntil })
+    this.#entries.set(stream, { latest: stored, confirmed: confirmed === latest ? stored : confirmed, keepFullUntil }, { stream, version })
   }
 }

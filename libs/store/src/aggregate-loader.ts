@@ -39,7 +39,6 @@ export class AggregateLoader<State> {
 
   /** Returns the current state, which may be compacted. Skips the read if the store can confirm that the cached state is up to date. */
   async load(stream: string): Promise<VersionedState<State>> {
-    this.#cache.clearIfEpochChanged()
     const cached = this.#cache.get(stream)?.confirmed
     if (cached && this.#options.store.revisionOf?.(stream) === cached.revision) {
       return cached
@@ -50,7 +49,6 @@ export class AggregateLoader<State> {
   /** Returns the current state with its full history. Caches that state, because the next commands are likely to need it too. */
   loadFullForCommand(stream: string): Promise<VersionedState<State>> {
     return this.#readMutex.runExclusive(stream, async () => {
-      this.#cache.clearIfEpochChanged()
       const cached = this.#cache.get(stream)?.confirmed
       const isCachedInFull = cached !== undefined && !this.#compaction.isCompacted(cached.state)
       return isCachedInFull ? this.#catchUp(stream) : this.#rebuild(stream)
@@ -82,12 +80,12 @@ export class AggregateLoader<State> {
 
   /** Reads the events that are newer than the cached state (or the snapshot, on a cache miss), and caches the result. */
   async #catchUp(stream: string): Promise<VersionedState<State>> {
-    const generation = this.#cache.clearIfEpochChanged()
+    const cacheVersion = this.#cache.version
     try {
       const cached = this.#cache.get(stream)?.confirmed
       const current = await this.#readAfter(stream, cached ?? this.#compaction.loadSnapshot?.(stream) ?? this.empty)
       if (current.revision >= 0 && current !== cached) {
-        this.#cache.set(stream, generation, current)
+        this.#cache.set(stream, cacheVersion, current)
       }
       return current
     } catch (error) {
@@ -100,10 +98,10 @@ export class AggregateLoader<State> {
 
   /** Reads the stream from its first event and caches the full state. */
   async #rebuild(stream: string): Promise<VersionedState<State>> {
-    const generation = this.#cache.clearIfEpochChanged()
+    const cacheVersion = this.#cache.version
     const full = await this.#readAfter(stream, this.empty)
     if (full.revision >= 0) {
-      this.#cache.setFull(stream, generation, full)
+      this.#cache.setFull(stream, cacheVersion, full)
     }
     return full
   }

@@ -133,7 +133,7 @@ export class AggregateStore<State> {
     decide: Decide<State, Result>,
     { verifyAuthor = true, isNew = false, mayGuess = false, beforeFullLoad }: CommandOptions,
   ): Promise<CommandOutcome<State, Result>> {
-    const cacheGeneration = this.#cache.clearIfEpochChanged()
+    const cacheVersion = this.#cache.version
 
     // 1. Try the command against the cached or guessed state. Most commands then need no read at all.
     let proposal = this.#decideOnCachedState(stream, decide, { isNew, mayGuess })
@@ -157,7 +157,7 @@ export class AggregateStore<State> {
 
       // 5. On success, return the new state.
       if (append.ok) {
-        return await this.#completeAppend(stream, proposal, append, verifyAuthor, cacheGeneration)
+        return await this.#completeAppend(stream, proposal, append, verifyAuthor, cacheVersion)
       }
 
       // 6. On a conflict, load the other writer's events, run the command again, and go back to step 3.
@@ -219,7 +219,7 @@ export class AggregateStore<State> {
     { basis, isGuess, decision: { events, result } }: Proposal<State, Result>,
     { revision, position, idempotent }: AppendSuccess,
     verifyAuthor: boolean,
-    cacheGeneration: number,
+    cacheVersion: number,
   ): Promise<CommandOutcome<State, Result>> {
     const firstRevision = revision - events.length + 1
 
@@ -242,7 +242,7 @@ export class AggregateStore<State> {
     const isBasisConfirmed = !isGuess || this.#compaction.isCompacted(basis.state)
     const confirmed =
       idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? (isBasisConfirmed ? basis : this.#loader.empty))
-    this.#cache.set(stream, cacheGeneration, latest, confirmed)
+    this.#cache.set(stream, cacheVersion, latest, confirmed)
     return { ...latest, result, appended }
   }
 

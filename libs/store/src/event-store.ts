@@ -1,4 +1,5 @@
 import type { EventToAppend, RecordedEvent } from './event.js'
+import type { CacheInvalidation } from './cache-invalidation.js'
 
 /** The expected state of a stream: anything (`any`), empty (`noStream`), not empty (`exists`), or the revision of its last event. */
 export type ExpectedRevision = 'any' | 'noStream' | 'exists' | number
@@ -61,6 +62,8 @@ export interface RewriteSummary {
   readonly streams: readonly string[]
   /** The event IDs that changed, each paired with its replacement. */
   readonly ids: readonly (readonly [before: string, after: string])[]
+  /** The positions of all rewritten events. If omitted, any event in `streams` may have changed. */
+  readonly positions?: readonly bigint[]
 }
 
 export interface LogBatch {
@@ -106,6 +109,9 @@ export interface StreamInspection {
 export interface EventLog {
   /** The name of the storage engine, for logs and test output. */
   readonly engine: string
+
+  /** The signal that every cache of this log's events observes. */
+  readonly invalidation: CacheInvalidation
 
   /**
    * Reads one stream, including every append that was acknowledged before the read started, and every event that an append has
@@ -212,11 +218,6 @@ export interface EventStore extends EventLog {
    * @throws StoreUnavailableError in which case any number of the streams may have been rewritten
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
-
-  /**
-   * Returns a number that changes whenever this store starts returning rewritten events. Discard cached events when the number changes.
-   */
-  readonly rewriteVersion?: () => number
 
   /**
    * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.

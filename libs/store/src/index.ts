@@ -18,6 +18,8 @@ export {
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
 export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './minimum-release.js'
 export { waitForRevision } from './wait-for-revision.js'
+export { CacheInvalidation, type OutdatedStreams } from './cache-invalidation.js'
+export { StreamCache, type CacheSource } from './stream-cache.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
 export type * from './event.js'

@@ -91,14 +91,13 @@ describe('the aggregate cache when events are rewritten', () => {
   const setUp = async () => {
     const memoryStore = createMemoryStore()
     await appendOk(memoryStore, 'sum-a', [numberedEvent(1)], 'noStream')
-    let rewriteVersion = 0
+    let isRewritten = false
     const during = { hook: (): void => undefined }
     const store: EventStore = {
       ...memoryStore,
-      rewriteVersion: () => rewriteVersion,
       readStream: async function* (stream, options) {
         for await (const event of memoryStore.readStream(stream, options)) {
-          yield rewriteVersion > 0 && event.revision === 0 ? { ...event, data: { n: 10 } } : event
+          yield isRewritten && event.revision === 0 ? { ...event, data: { n: 10 } } : event
         }
         during.hook()
       },
@@ -107,14 +106,15 @@ describe('the aggregate cache when events are rewritten', () => {
     const handler = createSumStore(store)
     const rewrite = (): void => {
       during.hook = () => undefined
-      rewriteVersion += 1
+      isRewritten = true
+      store.invalidation.invalidate(['sum-a'])
       // Another request notices the rewrite first.
       void handler.load('sum-b')
     }
     return { handler, rewrite, during, total: async () => (await handler.load('sum-a')).state.total }
   }
 
-  it('evicts all cached states', async () => {
+  it('evicts the cached state', async () => {
     const { rewrite, total } = await setUp()
     expect(await total()).toBe(1)
     rewrite()

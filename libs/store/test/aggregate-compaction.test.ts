@@ -88,19 +88,19 @@ describe('a compacted state', () => {
     for (const id of ids.slice(0, 2)) {
       await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
     }
-    let cacheEpoch = 'first'
+    let hasSnapshot = false
     const handler = new AggregateStore<CompactedSum>({
       store,
       initialState: () => initialSum,
       evolve: (state, events) => ({ ...evolve(state, events), dropped: state.dropped }),
-      cacheEpoch: () => cacheEpoch,
       compaction: {
         ...compaction,
-        loadSnapshot: () => (cacheEpoch === 'first' ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
+        loadSnapshot: () => (!hasSnapshot ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
       },
     })
     await handler.load('s')
-    cacheEpoch = 'second'
+    hasSnapshot = true
+    store.invalidation.invalidate(['s'])
     expect((await handler.loadFull('s')).state).toEqual({ total: 2, ids: ids.slice(0, 2), dropped: 0 })
   })
 })

@@ -1,3 +1,4 @@
+import { CacheInvalidation } from '#store'
 import {
   assertAppendable,
   checkAppend,
@@ -52,6 +53,7 @@ export const createMemoryStore = (): EventStore => {
 
   return {
     engine: 'memory',
+    invalidation: new CacheInvalidation(),
     alwaysDeduplicates: true,
     revisionOf: (stream) => {
       assertOpen()

@@ -2,7 +2,6 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
 import { registerCounter, registerHistogram, LOGGER, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
@@ -60,9 +59,7 @@ export class CallbackMonitor {
     @Inject(LOGGER) logger: Logger,
     private readonly arrivals: ReceivedCallbackLog,
     private readonly clock: Clock,
-    caches: CacheRegistry,
   ) {
-    caches.register(() => arrivals.forgetRooms())
     this.neverReceived = new Set(listRequiredCommands(settings.live))
     this.logRejection = createThrottledReporter((reason, sender, count) =>
       logger.warn({ context: 'callbacks', reason, sender, count }, `Callback rejected: ${reason}`),

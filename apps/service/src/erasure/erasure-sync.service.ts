@@ -6,7 +6,7 @@ import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
 import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { ReceivedCallbackLog } from '../callbacks/arrival-log.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
 const pollIntervalMs = 1_000
@@ -53,7 +53,7 @@ export class ErasureSync {
     @Inject(ROOM_INDEX) roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) auditLog: AuditLog,
     @Inject(LOGGER) logger: Logger,
-    private readonly caches: CacheRegistry,
+    private readonly receivedCallbacks: ReceivedCallbackLog,
   ) {
     this.readModels = [roomIndex, auditLog]
     this.startedEmpty = roomIndex.status().position < 0n
@@ -147,7 +147,7 @@ export class ErasureSync {
 
   private async catchUpTo(position: bigint): Promise<void> {
     await Promise.all(this.readModels.map((readModel) => readModel.waitFor(position)))
-    this.caches.clearAll()
+    this.receivedCallbacks.forgetRooms()
     this.onErasureApplied()
     if (position === this.lastRewrite) {
       this.isCatchingUp = false

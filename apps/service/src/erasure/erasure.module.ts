@@ -10,10 +10,7 @@ import { ErasureService } from './erasure.service.js'
 import { ErasuresController } from './erasures.controller.js'
 import { RETENTION } from './tokens.js'
 
-/**
- * Erases personal data on request or after the retention period, without invalidating audit proofs. This is the only module that clears
- * the caches in `CacheRegistry`.
- */
+/** Erases personal data on request or after the retention period, without invalidating audit proofs. */
 @Module({
   imports: [CallbacksModule, FeedModule, DeliveriesModule],
   controllers: [ErasuresController],

@@ -7,7 +7,7 @@ import { markErrorAsSensitive, type EventStore } from '#store'
 import { BeforeHookService } from '../callbacks/before-hook.service.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { ReceivedCallbackLog } from '../callbacks/arrival-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -17,13 +17,24 @@ import { ERASURES, RETENTION } from './tokens.js'
 export const erasureProviders: Provider[] = [
   {
     provide: ERASURES,
-    inject: [SETTINGS, EVENT_STORE, FEED, ErasureSync, CacheRegistry, DeliveriesService, BeforeHookService, Clock, ShutdownSignal, LOGGER],
+    inject: [
+      SETTINGS,
+      EVENT_STORE,
+      FEED,
+      ErasureSync,
+      ReceivedCallbackLog,
+      DeliveriesService,
+      BeforeHookService,
+      Clock,
+      ShutdownSignal,
+      LOGGER,
+    ],
     useFactory: (
       settings: Settings,
       store: EventStore,
       feed: Feed,
       erasureSync: ErasureSync,
-      caches: CacheRegistry,
+      receivedCallbacks: ReceivedCallbackLog,
       deliveries: DeliveriesService,
       beforeHooks: BeforeHookService,
       clock: Clock,
@@ -38,7 +49,7 @@ export const erasureProviders: Provider[] = [
         derivedFiles: erasureSync.readModelsToRewrite,
         withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
         flushQueuedEvents: () => beforeHooks.flush(),
-        onRewritten: () => caches.clearAll(),
+        onRewritten: () => receivedCallbacks.forgetRooms(),
         onErased: (account, mentions) => eraseFromSandbox(settings, account, mentions, logger),
         shutdownSignal: shutdown.signal,
         logger: logger.child({ context: 'erasure' }),
@@ -46,13 +57,13 @@ export const erasureProviders: Provider[] = [
   },
   {
     provide: RETENTION,
-    inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, ErasureSync, CacheRegistry, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, ErasureSync, ReceivedCallbackLog, Clock, LOGGER],
     useFactory: (
       settings: Settings,
       store: EventStore,
       roomIndex: RoomIndex,
       erasureSync: ErasureSync,
-      caches: CacheRegistry,
+      receivedCallbacks: ReceivedCallbackLog,
       clock: Clock,
       logger: Logger,
     ) =>
@@ -63,7 +74,7 @@ export const erasureProviders: Provider[] = [
         scope: settings.retentionScope,
         roomIndex,
         derivedFiles: erasureSync.readModelsToRewrite,
-        onRewritten: () => caches.clearAll(),
+        onRewritten: () => receivedCallbacks.forgetRooms(),
         logger: logger.child({ context: 'retention' }),
       }),
   },

@@ -3,7 +3,6 @@ import { checkpointStreamName } from '#audit'
 import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '#feed'
 import { LOGGER, type Logger } from '#platform'
 import type { EventStore } from '#store'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
@@ -13,17 +12,14 @@ import { FEED, FEED_CONSUMERS } from './tokens.js'
 export const feedProviders: Provider[] = [
   {
     provide: FEED,
-    inject: [EVENT_STORE, PublicUrl, CacheRegistry, LOGGER],
-    useFactory: (store: EventStore, publicUrl: PublicUrl, caches: CacheRegistry, logger: Logger): Feed => {
-      const feed = createFeed({
+    inject: [EVENT_STORE, PublicUrl, LOGGER],
+    useFactory: (store: EventStore, publicUrl: PublicUrl, logger: Logger): Feed =>
+      createFeed({
         store,
         timeIndexStream: checkpointStreamName,
         baseUrl: () => publicUrl.value,
         logger: logger.child({ context: 'feed' }),
-      })
-      caches.register(feed.clearCache)
-      return feed
-    },
+      }),
   },
   {
     provide: FEED_CONSUMERS,

@@ -1,9 +1,7 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common'
 import { KeyedMutex } from '#async'
 import { LOGGER, type ApiKeys, type Logger, type Settings } from '#platform'
-import { projectionDefinitions, type Projections } from '#store/projections'
 import { DownloadSender } from '../common/streaming/download-sender.js'
-import { CacheRegistry } from './cache-registry.js'
 import { Clock } from './clock.js'
 import { liveEngineProvider } from './live-engine.provider.js'
 import { PublicUrl } from './public-url.js'
@@ -37,20 +35,7 @@ const sharedProviders: Provider[] = [
   { provide: ROOM_INDEX, inject: [RESOURCES], useFactory: ({ roomIndex }: Resources) => roomIndex },
   { provide: AUDIT_LOG, inject: [RESOURCES], useFactory: ({ auditLog }: Resources) => auditLog },
   { provide: SIGNING_KEY, inject: [RESOURCES], useFactory: ({ signingKey }: Resources) => signingKey },
-  {
-    provide: PROJECTIONS,
-    inject: [RESOURCES, CacheRegistry],
-    useFactory: ({ store, projections }: Resources, caches: CacheRegistry): Projections => {
-      // On SQLite, projections run in this process and cache their output, so they must be rebuilt after an erasure. On EventStoreDB,
-      // projections always read the original, unredacted events, so rebuilding them would not remove any data.
-      if (!store.syncRewrites) {
-        for (const { name } of projectionDefinitions) {
-          caches.register(() => void projections.rebuild(name))
-        }
-      }
-      return projections
-    },
-  },
+  { provide: PROJECTIONS, inject: [RESOURCES], useFactory: ({ projections }: Resources) => projections },
   {
     provide: TRACING,
     inject: [SETTINGS, LOGGER],
@@ -75,7 +60,6 @@ const sharedProviders: Provider[] = [
   { provide: ROOM_MUTEX, useClass: KeyedMutex },
   liveEngineProvider,
   roomLedgerProvider,
-  CacheRegistry,
   Clock,
   PublicUrl,
   ReadConsistencyService,

@@ -3,7 +3,6 @@ import type { RoomIndex } from '#index'
 import { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from '#ledger'
 import { registerHistogram, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
-import { CacheRegistry } from './cache-registry.js'
 import { Clock } from './clock.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
 
@@ -19,11 +18,9 @@ const measureConfirmation: OperationConfirmedListener = ({ kind, requestedAt }, 
 
 export const roomLedgerProvider: Provider<RoomLedger> = {
   provide: ROOM_LEDGER,
-  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, CacheRegistry, Clock, LOGGER],
-  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, caches: CacheRegistry, clock: Clock, logger: Logger) => {
-    const ledger = createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
-      // An erasure changes `roomIndex.fileId`, which invalidates all cached rooms.
-      cacheEpoch: roomIndex.fileId,
+  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
+  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
+    createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
       loadSnapshot: roomIndex.loadSnapshot,
       guessRoom: roomIndex.guessRoom,
       onSnapshotMismatch: roomIndex.repairRoom,
@@ -32,8 +29,5 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
           { context: 'ledger', stream, revision },
           `The events of ${stream} before revision ${revision} are missing. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
         ),
-    })
-    caches.register(ledger.clearTimelines)
-    return ledger
-  },
+    }),
 }

@@ -6,7 +6,6 @@ import { OnAirRecorder, OnAirStreamStore, SeatReconciler } from '#ledger/on-air'
 import type { LiveEngineClient } from '#live-engine'
 import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
 import {
@@ -30,7 +29,7 @@ export const onAirProviders: Provider[] = [
   },
   {
     provide: CALLBACK_EXTENSION,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, AUDIT_LOG, OnAirStreamStore, CacheRegistry, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, AUDIT_LOG, OnAirStreamStore, Clock, LOGGER],
     useFactory: (
       { live }: Settings,
       store: EventStore,
@@ -38,7 +37,6 @@ export const onAirProviders: Provider[] = [
       roomIndex: RoomIndex,
       auditLog: AuditLog,
       streams: OnAirStreamStore,
-      caches: CacheRegistry,
       { now }: Clock,
       logger: Logger,
     ) => {
@@ -60,7 +58,7 @@ export const onAirProviders: Provider[] = [
         stamp: { sdkAppId: live.sdkAppId, now },
         onError,
       })
-      caches.register(() => recorder.clearCaches())
+      store.invalidation.subscribe(() => recorder.clearCaches())
       return recorder
     },
   },

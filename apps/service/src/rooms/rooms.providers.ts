@@ -4,7 +4,6 @@ import { createOperationRunner, createPageCache, type OperationRunner, type Page
 import type { LiveEngineClient } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
-import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -52,10 +51,6 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
 
 export const pageCacheProvider: Provider<PageCache> = {
   provide: PAGE_CACHE,
-  inject: [CacheRegistry, ROOM_LEDGER],
-  useFactory: (caches: CacheRegistry, ledger: RoomLedger) => {
-    const pageCache = createPageCache(ledger.cacheEpoch)
-    caches.register(() => pageCache.clear())
-    return pageCache
-  },
+  inject: [EVENT_STORE],
+  useFactory: (store: EventStore) => createPageCache(store.invalidation),
 }

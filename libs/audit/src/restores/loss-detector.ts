@@ -50,7 +50,7 @@ export class LossDetector {
 
   private async scan(): Promise<LossReport> {
     const { store, auditLog } = this
-    const rewriteVersion = store.rewriteVersion?.()
+    const { version } = store.invalidation
     const sizeBeforeScan = auditLog.status().size
     let count = 0
     let lastEvent: RecordedEvent | undefined
@@ -60,7 +60,7 @@ export class LossDetector {
     })
     await waitForMerkleTreeOrThrow(auditLog)
     // Scan again if an erasure ran during the scan. An erasure renames streams, which can make revisions appear to be missing.
-    if (store.rewriteVersion?.() !== rewriteVersion) {
+    if (store.invalidation.isOutdated(version)) {
       return this.scan()
     }
     const lastIndex = (lastEvent && auditLog.indexOf(lastEvent.id)) ?? -1

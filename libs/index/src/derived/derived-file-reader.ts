@@ -56,7 +56,7 @@ export const openReadModelReader = <Reader>(
     position: (): bigint => projector.status().position,
     /** Returns the number of failed attempts since the projector last made progress. */
     failures: (): number => projector.status().failures,
-    /** Returns an ID that changes whenever the file is replaced or its rows are rewritten. */
+    /** Returns an ID that changes whenever the file is replaced. */
     fileId: (): string => projector.status().fileId,
     /**
      * Waits until the projector has processed every event that is currently in the log. Returns false on timeout.

@@ -47,8 +47,8 @@ export interface ReadModelWriter {
   watch?(streams: readonly string[]): void
   /** Returns true if `refresh` has work to do. */
   isRefreshDue?(): boolean
-  /** Reindexes the streams that were passed to `watch`. Resolves to true if cached copies of their rows are now outdated. */
-  refresh?(): Promise<boolean>
+  /** Reindexes the streams that were passed to `watch`. Resolves to the streams whose cached data is now outdated. */
+  refresh?(): Promise<readonly string[]>
 }
 
 export interface ProjectorOptions extends ReadModelFileOptions {
@@ -108,6 +108,7 @@ export const openProjector = async (
     writer = createWriter(file.db)
     needsReplacement = false
     updateStatus({ position: -1n, caughtUp: false, fileId: randomUUID() })
+    store.invalidation.invalidate('all')
   }
   const rewrite = async (change: RewriteSummary): Promise<void> => {
     // A partial rewrite would leave the file permanently wrong, so the file counts as unusable until the rewrite succeeds. A file without a
@@ -118,12 +119,13 @@ export const openProjector = async (
     }
     await writer.rewrite(change)
     needsReplacement = false
-    updateStatus({ fileId: randomUUID() })
+    store.invalidation.invalidate(change.streams)
   }
 
   const refreshIfDue = async (): Promise<void> => {
-    if (writer.isRefreshDue?.() && (await writer.refresh?.())) {
-      updateStatus({ fileId: randomUUID() })
+    const outdatedStreams = writer.isRefreshDue?.() ? await writer.refresh?.() : undefined
+    if (outdatedStreams?.length) {
+      store.invalidation.invalidate(outdatedStreams)
     }
   }
 

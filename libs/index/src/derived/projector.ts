@@ -5,7 +5,7 @@ export interface ProjectorStatus {
   readonly position: bigint
   /** True once the projector has reached the end of the log. A failure or a rebuild resets it. */
   readonly caughtUp: boolean
-  /** Changes whenever the file is replaced or its rows are rewritten. */
+  /** Changes whenever the file is replaced. */
   readonly fileId: string
   /** The number of failed attempts since the projector last made progress. */
   readonly failures: number

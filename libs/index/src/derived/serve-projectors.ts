@@ -1,6 +1,6 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { DestinationStream } from 'pino'
-import type { EventLog, RewriteSummary } from '#store'
+import type { EventLog, RewriteSummary, OutdatedStreams } from '#store'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { getErrorMessage } from './error-message.js'
 
@@ -13,6 +13,8 @@ export type ProjectorThreadMessage =
   /** The response to a request. The response with ID 0 reports whether the projectors were opened. */
   | { readonly id: number; readonly error?: Pick<Error, 'name' | 'message' | 'stack'> }
   | { readonly name: string; readonly status: ProjectorStatus }
+  /** An invalidation in the thread, which also applies to the main thread's caches. */
+  | { readonly outdated: OutdatedStreams }
   /** A JSON line from the thread's logger. */
   | { readonly logLine: string }
 
@@ -26,7 +28,7 @@ export type ProjectorHostFactory = (logDestination: DestinationStream, onStatusC
 interface ProjectorHost {
   readonly projectors: Readonly<Record<string, Projector>>
   /** The store that the projectors read from. */
-  readonly store: Pick<EventLog, 'wakeFollowers' | 'close'>
+  readonly store: Pick<EventLog, 'invalidation' | 'wakeFollowers' | 'close'>
 }
 
 const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> =>
@@ -57,6 +59,7 @@ export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): 
   const initialize = async (): Promise<void> => {
     host = await open({ write: (logLine) => send({ logLine }) }, onStatusChange)
     Object.keys(host.projectors).forEach(onStatusChange)
+    host.store.invalidation.subscribe((outdated) => send({ outdated }))
     port.on('message', ({ id, ...request }: ProjectorRequest & { readonly id: number }) => void respond(id, handleRequest(request)))
   }
   void respond(0, initialize())

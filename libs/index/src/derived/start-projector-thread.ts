@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import type { Level, Logger } from 'pino'
 import { Backoff } from '#async'
-import { createThrottle, StoreUnavailableError } from '#store'
+import { createThrottle, StoreUnavailableError, type CacheInvalidation } from '#store'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { createPositionTracker } from './position-tracker.js'
 import type { ProjectorRequest, ProjectorThreadMessage } from './serve-projectors.js'
@@ -42,9 +42,10 @@ const restoreError = ({ name, message, stack }: Pick<Error, 'name' | 'message' |
 /**
  * Starts the worker thread that runs the projectors. If the thread crashes, it is restarted, and its projectors resume from their
  * checkpoints. Until then, they report that they are not caught up.
+ * @param invalidation The main thread's signal, which receives the invalidations of the projectors.
  * @throws the thread's error if it cannot open the projectors on the first start
  */
-export const startProjectorThread = async (spawn: () => ProjectorThread, logger: Logger) => {
+export const startProjectorThread = async (spawn: () => ProjectorThread, logger: Logger, invalidation?: CacheInvalidation) => {
   const projectors = new Map<string, { status: ProjectorStatus; readonly progress: ReturnType<typeof createPositionTracker> }>()
   const started = new Set<string>()
   const pending = new Map<number, PromiseWithResolvers<void>>()
@@ -70,6 +71,9 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
   const handleMessage = (message: ProjectorThreadMessage): void => {
     if ('logLine' in message) {
       return relayLogLine(message.logLine, logger)
+    }
+    if ('outdated' in message) {
+      return invalidation?.invalidate(message.outdated)
     }
     if ('status' in message) {
       const { name, status } = message
@@ -124,6 +128,8 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
         break
       }
     }
+    // The new thread may have replaced its files while it opened them.
+    invalidation?.invalidate('all')
     // If the thread crashes again during this call, `open` has already arranged the next restart.
     await Promise.all([...started].map((name) => sendRequest({ name, method: 'start' }))).catch((err: unknown) =>
       logger.error({ err }, 'Could not resume the read models after the read-model worker thread restarted'),

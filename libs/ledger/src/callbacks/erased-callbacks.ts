@@ -105,7 +105,7 @@ export const createErasedCallbackFinder = (store: EventStore) => {
       return new Set()
     }
     await store.syncRewrites?.()
-    const version = store.rewriteVersion?.() ?? 0
+    const { version } = store.invalidation
     const erasedCallbacks = cache.get(version) ?? (await readErasedCallbacks(store))
     cache.set(version, erasedCallbacks)
 

@@ -133,7 +133,6 @@ export class OnAirStreamStore {
       evolve,
       weigh: (state) => (state ? state.seatEvents.size + state.presenceKeys.size : 0),
       maxWeight: maxCachedItems,
-      cacheEpoch: ledger.cacheEpoch,
     })
   }
 

@@ -1,6 +1,6 @@
-import { LRUCache } from 'lru-cache'
 import { mapWithoutBlocking } from '#async'
 import { SerializedJson } from '#formats'
+import { StreamCache, type CacheInvalidation } from '#store'
 import { isRefusal, type Refusal } from '../refusal.js'
 
 /** The maximum total size of all cached pages, in characters. */
@@ -29,35 +29,27 @@ const serializePage = async <Page extends object>(page: Page): Promise<Serialize
   )
 }
 
-/**
- * Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly.
- * @param cacheEpoch The cache is cleared when this function's return value changes. This is needed because the server can remove a room's
- *   events without changing the room's revision.
- */
-export const createPageCache = (cacheEpoch: () => unknown = () => undefined) => {
+/** Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly. */
+export const createPageCache = (invalidation?: CacheInvalidation) => {
   const loadsInFlight = new Map<string, Promise<unknown>>()
-  const pages = new LRUCache<string, CachedPage>({
+  const pages = new StreamCache<CachedPage>({
+    invalidation,
     maxSize: maxCharacters,
-    sizeCalculation: ({ page }, key) => key.length + page.text.length,
+    sizeOf: ({ page }, key) => key.length + page.text.length,
   })
-  /** Incremented each time the cache is cleared. */
-  let generation = 0
-  let epoch = cacheEpoch()
 
   /**
    * Returns the cached page, or loads and caches it.
    * @param keyParts Everything that the page depends on, other than the version of its source data.
    * @param version The version of the source data before the page is read, such as a room's revision.
+   * @param stream The only stream that the page is computed from. Omit it for a page that covers many streams.
    */
   const getOrLoad = async <Page extends object>(
     keyParts: readonly unknown[],
     version: CachedPage['version'],
     read: () => Promise<Page | Refusal>,
+    stream?: string,
   ): Promise<SerializedJson<Page> | Refusal> => {
-    if (epoch !== cacheEpoch()) {
-      epoch = cacheEpoch()
-      clear()
-    }
     const key = JSON.stringify(keyParts)
     const cached = pages.get(key)
     if (cached?.version === version) {
@@ -69,21 +61,21 @@ export const createPageCache = (cacheEpoch: () => unknown = () => undefined) => 
       return isRefusal(page) ? (page as Refusal) : serializePage(page as Page)
     }
     const load = async (): Promise<SerializedJson<Page> | Refusal> => {
-      const generationAtStart = generation
+      const source = { stream, version: pages.version }
       const page = await readAsText()
-      if (generation !== generationAtStart) {
-        // The cache was cleared during the load, so the page may contain erased data. Load it again, and do not cache the result because
+      if (pages.isOutdated(source)) {
+        // Events were rewritten during the load, so the page may contain erased data. Load it again, and do not cache the result because
         // `version` is outdated.
         return readAsText()
       }
       if (!isRefusal(page)) {
-        pages.set(key, { version, page })
+        pages.set(key, { version, page }, source)
       }
       return page
     }
 
     // Concurrent requests for the same page share one load.
-    const loadKey = `${generation} ${version} ${key}`
+    const loadKey = `${pages.version} ${version} ${key}`
     if (!loadsInFlight.has(loadKey)) {
       loadsInFlight.set(
         loadKey,
@@ -93,15 +85,6 @@ export const createPageCache = (cacheEpoch: () => unknown = () => undefined) => 
     return loadsInFlight.get(loadKey) as Promise<SerializedJson<Page> | Refusal>
   }
 
-  /**
-   * Drops all pages, including those that are being loaded. Call this after events are rewritten, because the same version may then refer
-   * to different content.
-   */
-  const clear = (): void => {
-    generation += 1
-    pages.clear()
-  }
-
-  return { getOrLoad, clear }
+  return { getOrLoad }
 }
 export type PageCache = ReturnType<typeof createPageCache>

@@ -17,19 +17,19 @@ const report: PresenceCallback = {
 describe('appending on-air events', () => {
   it('records a redelivered callback again if its event was lost when a backup was restored', async () => {
     let server = createMemoryStore()
-    let epoch = 0
     const store = {
+      invalidation: server.invalidation,
       append: (...args) => server.append(...args),
       readStream: (...args) => server.readStream(...args),
     } as EventStore
     const stamp = { sdkAppId: 1, now: () => report.occurredAt }
-    const streams = new OnAirStreamStore(store, createRoomLedger(store, stamp, undefined, { cacheEpoch: () => epoch }), stamp)
+    const streams = new OnAirStreamStore(store, createRoomLedger(store, stamp), stamp)
     const deliver = async () => (await streams.append('show', (state) => decideOnAirEvents(state, [report]))).written
     expect(await deliver()).toEqual([true])
     expect(await deliver()).toEqual([false])
 
     server = createMemoryStore()
-    epoch += 1
+    store.invalidation.invalidate('all')
 
     expect(await deliver()).toEqual([true])
   })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { SerializedJson } from '#formats'
+import { CacheInvalidation } from '#store'
 import { createPageCache } from '../../src/reading/page-cache.js'
 
 describe('the page cache', () => {
@@ -44,19 +45,21 @@ describe('the page cache', () => {
 
 describe('clearing the page cache', () => {
   it('forces a page to be reloaded even if its source data has the same version', async () => {
-    const cache = createPageCache()
+    const invalidation = new CacheInvalidation()
+    const cache = createPageCache(invalidation)
     await cache.getOrLoad([], 1, async () => ({ owner: 'ann' }))
-    cache.clear()
+    invalidation.invalidate(['room-a'])
     expect(await cache.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
   })
 
   it('discards a page that was still loading when the cache was cleared', async () => {
-    const cache = createPageCache()
+    const invalidation = new CacheInvalidation()
+    const cache = createPageCache(invalidation)
     const slowRead = Promise.withResolvers<{ owner: string }>()
     const reads = [slowRead.promise]
     const read = async () => reads.pop() ?? { owner: 'carla' }
     const before = cache.getOrLoad([], 1, read)
-    cache.clear()
+    invalidation.invalidate(['room-a'])
     const after = cache.getOrLoad([], 1, read)
     slowRead.resolve({ owner: 'ann' })
     const page = { text: '{"owner":"carla"}' }
@@ -66,13 +69,13 @@ describe('clearing the page cache', () => {
 
 describe('the page cache after the server has removed events', () => {
   it("reloads a page even though the room's revision is unchanged", async () => {
-    let epoch = 0
-    const cache = createPageCache(() => epoch)
-    await cache.getOrLoad(['history'], 1, async () => ({ items: ['old', 'new'] }))
+    const invalidation = new CacheInvalidation()
+    const cache = createPageCache(invalidation)
+    await cache.getOrLoad(['history'], 1, async () => ({ items: ['old', 'new'] }), 'room-a')
 
-    epoch += 1
+    invalidation.invalidate(['room-a'])
 
-    const page = await cache.getOrLoad(['history'], 1, async () => ({ items: ['new'] }))
+    const page = await cache.getOrLoad(['history'], 1, async () => ({ items: ['new'] }), 'room-a')
     expect('text' in page && String(page.text)).toBe('{"items":["new"]}')
   })
 })

@@ -78,16 +78,22 @@ describe('the timeline cache', () => {
     expect(readCounts.size).toBeGreaterThan(3)
   })
 
-  it.each(['the store reports a rewrite', 'the cache is cleared'])('stops returning an erased account when %s', async (trigger) => {
+  it('keeps a timeline when another stream is invalidated', async () => {
+    const { stream, store, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(200)
+    await timelines.query(roomId, readOwner)
+    stream.readCount = 0
+    store.invalidation.invalidate(['room-other'])
+    await timelines.query(roomId, readOwner)
+    expect(stream.readCount).toBe(0)
+  })
+
+  it('stops returning an erased account when its stream is invalidated', async () => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = createBusyLife(200)
     expect(await timelines.query(roomId, readOwner)).toMatchObject({ owner: 'ben' })
     stream.events = createBusyLife(200, 'erased')
-    if (trigger === 'the cache is cleared') {
-      timelines.clear()
-    } else {
-      stream.rewriteVersion += 1
-    }
+    stream.invalidate()
     expect(await timelines.query(roomId, readOwner)).toMatchObject({ owner: 'erased' })
   })
 
@@ -97,7 +103,7 @@ describe('the timeline cache', () => {
     const result = await timelines.query(roomId, async (timeline) => {
       const owner = await readOwner(timeline)
       stream.events = createBusyLife(200, 'erased')
-      stream.rewriteVersion = 1
+      stream.invalidate()
       return owner
     })
     expect(result).toMatchObject({ owner: 'erased' })

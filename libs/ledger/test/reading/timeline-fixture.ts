@@ -1,5 +1,5 @@
 import { foldRoom, type RoomEvent } from '#room'
-import type { EventStore, ReadStreamOptions } from '#store'
+import { CacheInvalidation, type EventStore, type ReadStreamOptions } from '#store'
 import { createEmbeddedProjections, projectionDefinitions } from '#store/projections'
 import { TimelineCache } from '../../src/reading/timeline/timeline-cache.js'
 
@@ -7,9 +7,9 @@ export const roomId = 'r'
 
 /** Creates a timeline cache over a room stream that the test can change, and counts the events that are read from the stream. */
 export const createTimelineFixture = (factsPerSegment?: number) => {
-  const stream = { events: [] as readonly RoomEvent[], rewriteVersion: 0, readCount: 0 }
+  const stream = { events: [] as readonly RoomEvent[], invalidate: () => store.invalidation.invalidate([`room-${roomId}`]), readCount: 0 }
   const store = {
-    rewriteVersion: () => stream.rewriteVersion,
+    invalidation: new CacheInvalidation(),
     async *readStream(name: string, { from = 0, limit = Infinity }: ReadStreamOptions = {}) {
       for (const event of stream.events.filter(({ revision }) => revision >= from).slice(0, limit)) {
         stream.readCount += 1
@@ -18,7 +18,7 @@ export const createTimelineFixture = (factsPerSegment?: number) => {
     },
   } as unknown as EventStore
   const loadRoom = async () => ({ state: foldRoom(stream.events), revision: stream.events.at(-1)?.revision ?? -1, position: 0n })
-  return { stream, timelines: new TimelineCache({ store, loadRoom, factsPerSegment }) }
+  return { stream, store, timelines: new TimelineCache({ store, loadRoom, factsPerSegment }) }
 }
 
 /** `readEmittedFor` projects the events that it is given, so it needs no store. */

@@ -1,4 +1,4 @@
-import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
+import { assertAppendable, StoreUnavailableError, CacheInvalidation, type EventStore, type EventToAppend } from '#store'
 import { createRevisionGapAppender, skipPlaceholdersInBatches, readLogWithoutPlaceholders } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
@@ -61,6 +61,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
 
   return {
     engine: 'eventstoredb',
+    invalidation: new CacheInvalidation(),
     alwaysDeduplicates: false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)

@@ -1,6 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import {
   followLog,
+  CacheInvalidation,
   type EventLog,
   type LogBatch,
   type LogGrowthSignal,
@@ -17,6 +18,7 @@ import type { SqliteLogReader } from './read-log.js'
  */
 export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> => ({
   engine: 'sqlite',
+  invalidation: new CacheInvalidation(),
   readStream: (stream, options = {}) => readStreamPages(reader, stream, options),
   readAll: (options = {}) => readLogPages(reader, options),
   follow: ({ after, prefixes, signal } = {}) => {

@@ -4,7 +4,7 @@ import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:time
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
-import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type EventReplacement } from '#store'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { createCompactedCopy } from './copy-file.js'
 import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
@@ -87,7 +87,6 @@ export const createSqliteEventStore = (
   let connection = prepareConnection()
   const mutex = new KeyedMutex()
   let lastWriteAt = -Infinity
-  let rewriteVersion = 0
   /** Caches the latest revision of each stream that `revisionOf` was called for. */
   const revisions = new LRUCache<string, number>({ max: maxCachedRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
 
@@ -136,14 +135,15 @@ export const createSqliteEventStore = (
     }
   }
   const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, markCorrupted)
+  const log = createPagedEventLog(reader, growth, closing.signal)
 
-  const rewriteBatch = async (events: readonly RecordedEvent[]): Promise<void> => {
+  const rewriteBatch = async (replacements: readonly EventReplacement[]): Promise<void> => {
     assertOpen()
     connection.assertSameFile()
     try {
-      connection.writer.rewrite(events)
+      connection.writer.rewrite(replacements.map(({ after }) => after))
       revisions.clear()
-      rewriteVersion += 1
+      log.invalidation.invalidate([...new Set(replacements.flatMap(({ before, after }) => [before.stream, after.stream]))])
       commitChannel.postMessage(eventsRewrittenMessage)
     } catch (error) {
       throw translateSqliteError(error)
@@ -206,7 +206,7 @@ export const createSqliteEventStore = (
   }
 
   return {
-    ...createPagedEventLog(reader, growth, closing.signal),
+    ...log,
     alwaysDeduplicates: true,
     revisionOf: (stream) => {
       assertOpen()
@@ -222,14 +222,13 @@ export const createSqliteEventStore = (
     },
     rewrite: (replacements) =>
       mutex.runExclusive('rewrite', async () => {
-        const events = replacements.map(({ after }) => after)
         const head = BigInt(reader.head())
-        if (events.some(({ position }) => position === head)) {
+        if (replacements.some(({ after }) => after.position === head)) {
           throw new TypeError('The last event of the log cannot be rewritten')
         }
-        let batch: RecordedEvent[] = []
-        for (const streamEvents of Map.groupBy(events, ({ stream }) => stream).values()) {
-          batch = batch.concat(streamEvents)
+        let batch: EventReplacement[] = []
+        for (const streamReplacements of Map.groupBy(replacements, ({ after }) => after.stream).values()) {
+          batch = batch.concat(streamReplacements)
           if (batch.length >= eventsPerRewrite) {
             await rewriteBatch(batch)
             batch = []
@@ -240,7 +239,6 @@ export const createSqliteEventStore = (
         }
         return true
       }),
-    rewriteVersion: () => rewriteVersion,
     compact: async () => {
       try {
         // Release the mutex while waiting, so that another program's open transaction does not block later erasures.

@@ -116,7 +116,11 @@ describe('rewriting events on EventStoreDB', () => {
     const originalEvents = await collect(store.readStream('room-ann'))
     const following = readBatches(head, head + 1n)
     const rewrittenEvents = await anonymizeStream(store, 'room-ann')
-    const change = { streams: ['room-ann', 'room-nobody'], ids: originalEvents.map(({ id }, index) => [id, rewrittenEvents[index]!.id]) }
+    const change = {
+      streams: ['room-ann', 'room-nobody'],
+      ids: originalEvents.map(({ id }, index) => [id, rewrittenEvents[index]!.id]),
+      positions: originalEvents.map(({ position }) => position),
+    }
     expect((await following).map(({ events, rewritten }) => [events, rewritten])).toEqual([[[], change]])
     expect((await readBatches(head, head + 1n)).map(({ rewritten }) => rewritten)).toEqual([change])
     const allBatches = await readBatches(-1n, await store.head())

@@ -13,7 +13,7 @@ import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings 
  * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
-  const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger)
+  const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger, store.invalidation)
   return {
     roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger)),
     auditLog: openAuditLogReader(getProjector('audit'), {

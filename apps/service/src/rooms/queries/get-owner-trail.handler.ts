@@ -3,6 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
 import { readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { Projections } from '#store/projections'
+import { toRoomStreamName } from '#room'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
@@ -33,7 +34,7 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
       return refusal
     }
     const revision = await this.ledger.revisionOf(roomId)
-    return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options))
+    return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options), toRoomStreamName(roomId))
   }
 
   private readPage(roomId: string, options: PointInTimePageDto): Promise<OwnersPage | Refusal> {

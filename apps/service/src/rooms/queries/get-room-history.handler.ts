@@ -3,6 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
 import { readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { Projections } from '#store/projections'
+import { toRoomStreamName } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -36,7 +37,7 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
       return refusal
     }
     const revision = await this.ledger.revisionOf(roomId)
-    return this.pageCache.getOrLoad(['history', roomId, options], revision, () => this.readPage(roomId, options))
+    return this.pageCache.getOrLoad(['history', roomId, options], revision, () => this.readPage(roomId, options), toRoomStreamName(roomId))
   }
 
   private readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {

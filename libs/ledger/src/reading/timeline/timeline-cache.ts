@@ -1,8 +1,14 @@
-import { isDeepStrictEqual } from 'node:util'
-import { LRUCache } from 'lru-cache'
 import { KeyedMutex, yieldIfBusy } from '#async'
-import { createFirstSnapshot, createSegment, initialLifecycle, type RoomEvent, type RoomState, type TimelineSegment } from '#room'
-import type { EventStore, VersionedState } from '#store'
+import {
+  createFirstSnapshot,
+  createSegment,
+  initialLifecycle,
+  toRoomStreamName,
+  type RoomEvent,
+  type RoomState,
+  type TimelineSegment,
+} from '#room'
+import { StreamCache, type EventStore, type VersionedState, type CacheSource } from '#store'
 import { OperationIndex } from './operation-index.js'
 import type { RoomTimeline } from './room-timeline.js'
 import { defaultFactsPerSegment, addEventsToSegments } from './segment-builder.js'
@@ -12,8 +18,6 @@ export interface TimelineCacheOptions {
   readonly store: EventStore
   /** Loads the room's current state, which includes every acknowledged append. */
   readonly loadRoom: (roomId: string) => Promise<VersionedState<RoomState>>
-  /** When this function's return value changes, the cache is cleared. */
-  readonly cacheEpoch?: (() => unknown) | undefined
   /** Called after a timeline has been built from scratch, but not after a cached timeline has been extended. */
   readonly onBuilt?: (timeline: RoomTimeline) => Promise<void>
   /** The minimum number of facts in a timeline segment. Default: 80. */
@@ -33,15 +37,15 @@ const maxAttempts = 3
  */
 export class TimelineCache {
   readonly #options: TimelineCacheOptions
-  readonly #timelines = new LRUCache<string, RoomTimeline>({ maxSize: maxCachedBytes, sizeCalculation: estimateTimelineBytes })
+  readonly #timelines: StreamCache<RoomTimeline>
   /** Concurrent queries for one room wait for the same update. */
   readonly #updateMutex = new KeyedMutex()
-  /** The reader is replaced whenever the cache is cleared, so that a query in flight cannot put erased data back in the cache. */
-  #reader: SegmentReader
-  #epoch: readonly unknown[] = []
+  /** The reader caches by segment. A rebuilt timeline has new segments, so it never sees events from before an invalidation. */
+  readonly #reader: SegmentReader
 
   constructor(options: TimelineCacheOptions) {
     this.#options = options
+    this.#timelines = new StreamCache({ invalidation: options.store.invalidation, maxSize: maxCachedBytes, sizeOf: estimateTimelineBytes })
     this.#reader = new SegmentReader(options.store)
   }
 
@@ -49,11 +53,12 @@ export class TimelineCache {
   async query<Result>(roomId: string, run: (timeline: RoomTimeline) => Promise<Result>): Promise<Result> {
     for (let attempt = 1; ; attempt += 1) {
       const isLastAttempt = attempt === maxAttempts
+      const source = this.#getSource(roomId)
       try {
         const timeline = await this.#updateMutex.runExclusive(roomId, () => this.#update(roomId))
         await yieldIfBusy()
         const result = await run(timeline)
-        if (timeline.reader === this.#getReader() || isLastAttempt) {
+        if (!this.#timelines.isOutdated(source) || isLastAttempt) {
           return result
         }
       } catch (error) {
@@ -65,37 +70,25 @@ export class TimelineCache {
     }
   }
 
-  /** Drops everything that is cached. Call this after events are rewritten. */
-  clear(): void {
-    this.#timelines.clear()
-    this.#reader = new SegmentReader(this.#options.store)
-  }
-
-  /** Clears the cache if events were rewritten, and returns the current reader. */
-  #getReader(): SegmentReader {
-    const epoch = [this.#options.cacheEpoch?.(), this.#options.store.rewriteVersion?.()]
-    if (!isDeepStrictEqual(epoch, this.#epoch)) {
-      this.#epoch = epoch
-      this.clear()
-    }
-    return this.#reader
+  #getSource(roomId: string): CacheSource {
+    return { stream: toRoomStreamName(roomId), version: this.#timelines.version }
   }
 
   async #update(roomId: string): Promise<RoomTimeline> {
-    const reader = this.#getReader()
+    const source = this.#getSource(roomId)
     const { state: room, revision } = await this.#options.loadRoom(roomId)
     const cached = this.#timelines.get(roomId)
     // A stream loses events if it is truncated or deleted in the store, or if an older backup is restored.
     const isReusable = cached !== undefined && cached.revision <= revision && cached.room.firstRevision === room.firstRevision
-    const previous = isReusable ? cached : this.#createEmptyTimeline(roomId, room, reader)
+    const previous = isReusable ? cached : this.#createEmptyTimeline(roomId, room)
     if (previous.revision === revision) {
       return previous
     }
 
-    const batches = indexOperations(reader.readRange(roomId, previous.revision + 1, revision), previous.operations)
+    const batches = indexOperations(this.#reader.readRange(roomId, previous.revision + 1, revision), previous.operations)
     const timeline = { ...previous, room, revision, segments: await addEventsToSegments(previous, batches) }
-    if (timeline.reader === this.#getReader()) {
-      this.#timelines.set(roomId, timeline)
+    if (!this.#timelines.isOutdated(source)) {
+      this.#timelines.set(roomId, timeline, source)
       if (!isReusable) {
         await this.#options.onBuilt?.(timeline)
       }
@@ -103,10 +96,10 @@ export class TimelineCache {
     return timeline
   }
 
-  #createEmptyTimeline(roomId: string, room: RoomState, reader: SegmentReader): RoomTimeline {
+  #createEmptyTimeline(roomId: string, room: RoomState): RoomTimeline {
     const segments = [createSegment(createFirstSnapshot(room.emptied ?? initialLifecycle), [], [])]
     const minFacts = this.#options.factsPerSegment ?? defaultFactsPerSegment
-    return { roomId, room, revision: -1, segments, operations: new OperationIndex(), reader, minFacts }
+    return { roomId, room, revision: -1, segments, operations: new OperationIndex(), reader: this.#reader, minFacts }
   }
 }
 

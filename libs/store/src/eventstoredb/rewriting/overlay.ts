@@ -81,8 +81,11 @@ const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.ind
 
 const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
-/** Keeps all rewrites in memory, and applies them to the events that are read from the server. */
-export const createRewriteOverlay = () => {
+/**
+ * Keeps all rewrites in memory, and applies them to the events that are read from the server.
+ * @param onRewritten Called with the affected streams when a rewrite takes effect.
+ */
+export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) => void) => {
   /** Buffers the events of each rewrite until its last chunk has been read. Keyed by rewrite ID. */
   const incompleteRewrites = new Map<string, RewriteChunk['events'][]>()
   const replacementsByPosition = new Map<bigint, EventToAppend>()
@@ -93,7 +96,7 @@ export const createRewriteOverlay = () => {
   /** Maps the category prefix of logical streams to the category prefixes of the server streams that store their moved events. */
   const serverCategories = new Map<string, Set<string>>()
   const rewrittenStreams = new Set<string>()
-  const rewrites: (RewriteSummary & { readonly position: bigint })[] = []
+  const rewrites: (Required<RewriteSummary> & { readonly position: bigint })[] = []
 
   const getSegments = (stream: string): readonly StreamSegment[] =>
     segmentsByLogicalStream.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
@@ -158,7 +161,11 @@ export const createRewriteOverlay = () => {
       if (relevant.length === 0) {
         return undefined
       }
-      return { streams: [...new Set(relevant.flatMap(({ streams }) => streams))], ids: relevant.flatMap(({ ids }) => ids) }
+      return {
+        streams: [...new Set(relevant.flatMap(({ streams }) => streams))],
+        ids: relevant.flatMap(({ ids }) => ids),
+        positions: relevant.flatMap(({ positions }) => positions),
+      }
     },
 
     /** Adds an event that satisfies `isRewriteChunk` to the overlay. A rewrite takes effect with its last chunk. */
@@ -182,7 +189,8 @@ export const createRewriteOverlay = () => {
         rewrittenStreams.add(stream)
       }
       const ids = allEvents.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const)
-      rewrites.push({ position, streams, ids })
+      rewrites.push({ position, streams, ids, positions: allEvents.map((event) => BigInt(event.position)) })
+      onRewritten?.(streams)
     },
   }
 }

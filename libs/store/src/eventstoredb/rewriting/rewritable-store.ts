@@ -40,7 +40,7 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
 export const createRewritableStore = async (store: EventStore, logger?: Logger) => {
-  const overlay = createRewriteOverlay()
+  const overlay = createRewriteOverlay((streams) => store.invalidation.invalidate(streams))
   const mutex = new KeyedMutex()
   let overlayRevision = -1
   let overlayPosition = -1n
@@ -205,7 +205,6 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
       return last && overlay.apply(last)
     },
     rewrite,
-    rewriteVersion: () => overlayRevision,
     syncRewrites,
   }
   return { store: rewritableStore, rewritten: { upTo: () => overlayPosition, isIn: overlay.isRewritten } }
