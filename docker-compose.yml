@@ -4,6 +4,11 @@
 #   docker compose --profile cluster up --wait proxy  three EventStoreDB nodes with TLS, and two services behind a proxy
 #   docker compose --profile monitoring up --wait     the first setup, plus Prometheus and Grafana
 #
+# Room Ledger has not been tested on the default server image, KurrentDB 26, which is built for AMD64. To use the tested 24.10 series,
+# set this before the first start. Never open an existing volume with an older server.
+#
+#   EVENTSTORE_IMAGE=docker.eventstore.com/eventstore/eventstoredb-ee:24.10.6-x64-8.0-bookworm-slim
+#
 # ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
 # docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.
 # For a production setup on SQLite, see docker-compose.production.yml.
@@ -12,7 +17,9 @@ include: [deploy/monitoring/docker-compose.yml]
 
 x-room-ledger: &room-ledger
   image: room-ledger:0.3.0 # Apache-2.0. It contains Node (MIT) on Debian.
-  build: .
+  # The `image` service builds the image.
+  pull_policy: never
+  depends_on: { image: { condition: service_completed_successfully } }
   mem_limit: 4g
   pids_limit: 256
   user: '1000:1000'
@@ -147,6 +154,15 @@ x-cluster-service: &cluster-service
     LIVE_RATE_LIMIT: '100'
 
 services:
+  # Builds the image for both setups, and exits. If several services built the same tag, their concurrent builds could fail.
+  image:
+    <<: *room-ledger
+    build: .
+    pull_policy: build
+    depends_on: {}
+    entrypoint: [node, --version]
+    network_mode: none
+
   # ── docker compose up ──────────────────────────────────────────────────────────────────────────────────────────────
   service:
     <<: *service

@@ -182,3 +182,29 @@ tests:
             exp_annotations:
               summary: 2 room streams were changed outside the ledger (access-denied). GET /v1/status names them
               runbook: docs/how-to/run-on-eventstoredb.md
+
+  - name: raises an alert for a series that is above zero in its first scrape, and ends it later
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_vendor_calls_total{api="create_room", outcome="configuration"}', values: '_x5 1x100' }
+      - { series: 'room_ledger_forwards_total{target="b", result="lost"}', values: '_x5 1x100' }
+      - { series: 'live_callbacks_total{result="failed"}', values: '_x5 1x100' }
+      - { series: 'live_callbacks_total{result="refused"}', values: '_x5 11x100' }
+      - { series: 'room_ledger_stream_problems{job="room-ledger", kind="truncated"}', values: '0x4 1x100' }
+    promql_expr_test:
+      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[15m]))
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RoomLedgerVendorConfiguration"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerForwardsLost"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerCallbacksNotWritten"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerCallbacksRefused"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerStreamsChanged"}', value: 1 }
+      - { expr: ALERTS, eval_time: 80m }
+
+  - name: does not repeat an old alert after a failed scrape
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_vendor_calls_total{api="create_room", outcome="configuration"}', values: '1x29 stale _ 1x30' }
+    promql_expr_test:
+      - { expr: 'last_over_time(ALERTS[30m])', eval_time: 55m }

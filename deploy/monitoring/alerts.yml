@@ -1,4 +1,6 @@
 # Prometheus alert rules. `runbook` is the path of a page in this repository. docs/reference/metrics.md explains each metric.
+#
+# `increase` misses what a counter counted before its first scrape, so each rule on a counter also matches a new series (`or … unless`).
 groups:
   - name: room-ledger
     rules:
@@ -12,14 +14,20 @@ groups:
 
       # Callbacks
       - alert: RoomLedgerCallbacksNotWritten
-        expr: increase(live_callbacks_total{result="failed"}[5m]) > 0
+        expr: >-
+          increase(live_callbacks_total{result="failed"}[5m]) > 0
+          or live_callbacks_total{result="failed"} > 0
+          unless last_over_time(live_callbacks_total{result="failed"}[1h] offset 5m)
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} cannot record callbacks because it is overloaded or its store is unavailable'
           runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerCallbacksRefused
-        expr: increase(live_callbacks_total{result="refused"}[10m]) > 10
+        expr: >-
+          increase(live_callbacks_total{result="refused"}[10m]) > 10
+          or live_callbacks_total{result="refused"} > 10
+          unless last_over_time(live_callbacks_total{result="refused"}[1h] offset 10m)
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -55,7 +63,10 @@ groups:
           summary: 'Callbacks are waiting for the forward target {{ $labels.target }}, which is down or is rejecting a callback. See GET /v1/forwards'
           runbook: docs/how-to/keep-your-own-backend.md
       - alert: RoomLedgerForwardsLost
-        expr: increase(room_ledger_forwards_total{result="lost"}[10m]) > 0
+        expr: >-
+          increase(room_ledger_forwards_total{result="lost"}[10m]) > 0
+          or room_ledger_forwards_total{result="lost"} > 0
+          unless last_over_time(room_ledger_forwards_total{result="lost"}[1h] offset 10m)
         labels: { severity: warning }
         annotations:
           summary: 'The forward target {{ $labels.target }} missed callbacks that the ledger does not store, so they cannot be resent'
@@ -63,7 +74,10 @@ groups:
 
       # The vendor
       - alert: RoomLedgerVendorConfiguration
-        expr: increase(room_ledger_vendor_calls_total{outcome="configuration"}[10m]) > 0
+        expr: >-
+          increase(room_ledger_vendor_calls_total{outcome="configuration"}[10m]) > 0
+          or room_ledger_vendor_calls_total{outcome="configuration"} > 0
+          unless last_over_time(room_ledger_vendor_calls_total{outcome="configuration"}[1h] offset 10m)
         labels: { severity: critical }
         annotations:
           summary: 'The vendor is rejecting {{ $labels.api }} because the application or its keys are misconfigured. Run room-ledger doctor'
@@ -76,7 +90,10 @@ groups:
           summary: '{{ $labels.instance }} cannot reach the vendor and is rejecting commands'
           runbook: docs/how-to/go-to-production.md
       - alert: RoomLedgerVendorThrottles
-        expr: increase(room_ledger_vendor_calls_total{outcome="throttled"}[10m]) > 0
+        expr: >-
+          increase(room_ledger_vendor_calls_total{outcome="throttled"}[10m]) > 0
+          or room_ledger_vendor_calls_total{outcome="throttled"} > 0
+          unless last_over_time(room_ledger_vendor_calls_total{outcome="throttled"}[1h] offset 10m)
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -124,7 +141,9 @@ groups:
         # The excluded kinds are permanent, so they raise the alert only for an hour after they appear.
         expr: >-
           max by (job, kind) (room_ledger_stream_problems{kind!~"foreign-events|hard-deleted|truncated"}) > 0
-          or max by (job, kind) (room_ledger_stream_problems) > max by (job, kind) (room_ledger_stream_problems offset 1h)
+          or max by (job, kind) (room_ledger_stream_problems) > max by (job, kind) (last_over_time(room_ledger_stream_problems[1h] offset 1h))
+          or max by (job, kind) (room_ledger_stream_problems) > 0
+          unless max by (job, kind) (last_over_time(room_ledger_stream_problems[1h] offset 1h))
         for: 2m
         labels: { severity: warning }
         annotations:

@@ -15,6 +15,7 @@ services:
     configs:
       - { source: prometheus, target: /etc/prometheus/prometheus.yml }
       - { source: alerts, target: /etc/prometheus/alerts.yml }
+      - { source: metrics-key, target: /etc/prometheus/metrics-key }
     volumes: ['prometheus-data:/prometheus']
     healthcheck:
       test: [CMD, wget, --quiet, --output-document=/dev/null, 'http://127.0.0.1:9090/-/healthy']
@@ -48,6 +49,8 @@ services:
 configs:
   prometheus: { file: prometheus.yml }
   alerts: { file: alerts.yml }
+  # The absolute path of a file with an API key for /metrics. The default is a placeholder, which is enough without METRICS_SCOPE.
+  metrics-key: { file: '${PROMETHEUS_KEY_FILE:-metrics-key}' }
   grafana-datasources: { file: grafana-datasources.yml }
   grafana-dashboards: { file: grafana-dashboards.yml }
   dashboard: { file: dashboard.json }

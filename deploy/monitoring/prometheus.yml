@@ -3,7 +3,7 @@ global:
 rule_files: [alerts.yml]
 scrape_configs:
   - job_name: room-ledger
-    # If METRICS_SCOPE=metrics:read protects the metrics, provide a file that contains only the secret of a key with that scope.
-    # authorization: { credentials_file: /run/secrets/metrics-key }
+    # If METRICS_SCOPE is set, this file must contain an API key with that scope. With Compose, set PROMETHEUS_KEY_FILE.
+    authorization: { credentials_file: metrics-key }
     static_configs:
       - targets: ['service:3000']

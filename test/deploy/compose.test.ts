@@ -30,6 +30,10 @@ describe.each([
     expect(image).toMatch(built ? `room-ledger:${version}` : /^(?!room-ledger:)/)
   })
 
+  it('builds the image only once', () => {
+    expect(serviceEntries.filter(([, { buildsImage }]) => buildsImage)).toHaveLength(1)
+  })
+
   it.each(serviceEntries)('sets memory and process limits for %s', (_name, { hasResourceLimits }) => {
     expect(hasResourceLimits).toBe(true)
   })
@@ -103,7 +107,7 @@ it.each(['docker-compose.yml', 'docker-compose.production.yml', 'deploy/monitori
 )
 
 describe('the single-node and cluster setups', () => {
-  it('share no resources, so they can run side by side', () => {
+  it('share only the image, so they can run side by side', () => {
     const singleNodeNames = new Set(Object.keys(resolveCompose([]).services))
     const { services } = resolveCompose(['cluster'])
     const clusterServices = Object.entries(services).filter(([name]) => !singleNodeNames.has(name))
@@ -113,7 +117,7 @@ describe('the single-node and cluster setups', () => {
     const singleNodeVolumes = getVolumes(singleNodeServices)
     expect([...getVolumes(clusterServices)].filter((volume) => singleNodeVolumes.has(volume))).toEqual([])
     for (const [, { dependsOn }] of clusterServices) {
-      expect(Object.keys(dependsOn).filter((name) => singleNodeNames.has(name))).toEqual([])
+      expect(Object.keys(dependsOn).filter((name) => name !== 'image' && singleNodeNames.has(name))).toEqual([])
     }
   })
 
@@ -125,6 +129,6 @@ describe('the single-node and cluster setups', () => {
     ]
     const singleNodeNames = Object.keys(resolveCompose([]).services)
     expect(new Set(listWithDependencies('service'))).toEqual(new Set(singleNodeNames))
-    expect(new Set(listWithDependencies('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => !singleNodeNames.includes(name))))
+    expect(new Set(listWithDependencies('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => name === 'image' || !singleNodeNames.includes(name))))
   })
 })

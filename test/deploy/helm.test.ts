@@ -89,6 +89,10 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
     expect(env).toMatchObject({ LIVE_SDK_APP_ID: '1600012345', RECONCILE_RATE: '0', REQUIRE_REASON: 'false' })
   })
 
+  it('the Helm chart renders every digit of a numeric image tag', () => {
+    expect(getContainer(renderChart('image: { tag: 20261227 }')).image).toBe('room-ledger:20261227')
+  })
+
   it('the Helm chart keeps the volume mounted in maintenance mode, but does not run the service or its probes', () => {
     const container = getContainer(renderChart('maintenance: true'))
 
@@ -97,6 +101,12 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
   })
 
   it.each([
+    ['image: { tag: 1.10 }', /image.tag/],
+    ['env: { LIVE_ADMIN_ACCOUNT: 144115216631667826 }', 'LIVE_ADMIN_ACCOUNT'],
+    ['persistance: { size: 50Gi }', 'persistance'],
+    ['persistence: { size: 50 }', /persistence.size/],
+    ["maintenance: 'false'", 'maintenance'],
+    ['replicas: two', 'replicas'],
     ['replicas: 2', 'SQLite supports only one replica'],
     ['store: postgres', 'store must be sqlite or eventstoredb'],
     ['env: { LIVE_SECRET_KEY: abc }', 'Remove env.LIVE_SECRET_KEY'],

@@ -70,6 +70,17 @@ describe('the monitoring setup', () => {
     expect(unknownLabels).toEqual([])
   })
 
+  it('exposes the counters that alerts watch before their first increment', () => {
+    expect(metricsText).toContain('live_callbacks_total{result="failed"} 0')
+    expect(metricsText).toContain('room_ledger_vendor_calls_total{api="destroy_room",outcome="configuration"} 0')
+  })
+
+  it("serves public metrics to the bundled Prometheus's placeholder key", async () => {
+    const response = await world.anonymous.get('/metrics').auth(read(`${directory}/metrics-key`).trim(), { type: 'bearer' })
+
+    expect(response.status).toBe(200)
+  })
+
   it('links every alert to a page that exists', () => {
     expect(rules.filter(({ annotations }) => !existsSync(join(root, annotations.runbook)))).toEqual([])
   })

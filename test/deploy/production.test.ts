@@ -36,6 +36,20 @@ describe('the production Compose file', () => {
     expect(service.mounts.find(({ target }) => target === settings.apiKeysFile)?.source).toMatch(/\/keys\.json$/)
   })
 
+  it.each(['https://user:password@sink.example.org/ledger', 's3://bucket/ledger'])('passes the sink %s to the service', (url) => {
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url, CONTAINER_SINK: url, CONTAINER_SINK_VOLUME: 'checkpoints' }
+    const { environment, mounts } = resolveCompose([], file, env).services['service']!
+
+    expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(url)
+    expect(mounts.filter(({ type }) => type === 'bind')).toEqual([])
+  })
+
+  it('gives Prometheus the API key in PROMETHEUS_KEY_FILE', () => {
+    const { mounts } = resolveCompose(['monitoring'], file, { ...documentedEnv, PROMETHEUS_KEY_FILE: '/srv/key' }).services['prometheus']!
+
+    expect(mounts).toContainEqual(expect.objectContaining({ source: '/srv/key', target: '/etc/prometheus/metrics-key' }))
+  })
+
   it('has resource limits and runs as a non-root user on a read-only file system', () => {
     expect(service).toMatchObject({ hasResourceLimits: true, user: '1000:1000', readOnly: true, capDrop: ['ALL'] })
     expect(service.ports).toEqual(['127.0.0.1:3000:3000'])

@@ -3,7 +3,7 @@
 image:
   # No image is published. Build one from the Dockerfile, and push it to your registry.
   repository: room-ledger
-  # Default: the chart's appVersion.
+  # Default: the chart's appVersion. Quote a tag such as '1.0' or '0123', which YAML would read as another number.
   tag: ''
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -36,7 +36,7 @@ secret:
 
 # Each pod has its own volume. With EventStoreDB, it holds only the read models, so that a restart does not rebuild them.
 persistence:
-  # An event takes about 2 KB with SQLite, and about 0.8 KB with EventStoreDB.
+  # An event takes about 2 KB with SQLite, and about 0.8 KB with EventStoreDB. To change the size later, follow the guide.
   size: 20Gi
   # Use block storage, because SQLite's locks do not work on network file systems. Default: the cluster's default class.
   storageClass: ''

@@ -14,7 +14,9 @@ export interface Mount {
 /** The parts of a resolved Compose service that the tests check. */
 export interface ComposeService {
   readonly image: string
+  /** Whether the service runs the image that is built from this repository. */
   readonly built: boolean
+  readonly buildsImage: boolean
   readonly environment: Readonly<Record<string, string>>
   readonly user: string | undefined
   readonly readOnly: boolean
@@ -43,6 +45,7 @@ export interface ComposeModel {
 interface RawService {
   image?: string
   build?: unknown
+  pull_policy?: string
   environment?: Record<string, unknown>
   user?: string
   read_only?: boolean
@@ -81,7 +84,8 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
     }))
   const toService = (raw: RawService): ComposeService => ({
     image: raw.image ?? '',
-    built: raw.build !== undefined,
+    built: raw.build !== undefined || raw.pull_policy === 'never',
+    buildsImage: raw.build !== undefined,
     environment: Object.fromEntries(Object.entries(raw.environment ?? {}).map(([name, value]) => [name, String(value)])),
     user: raw.user,
     readOnly: raw.read_only ?? false,

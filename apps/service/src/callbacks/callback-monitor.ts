@@ -13,6 +13,9 @@ import { ReceivedCallbackLog } from './arrival-log.js'
  * - `failed`: the in-flight limit was reached, or the store was unavailable. The callback may not have been recorded.
  */
 const callbacksTotal = registerCounter('live_callbacks_total', 'Callbacks received, by result', ['result'])
+// Prometheus sees a counter's first increment only if it has scraped the zero before.
+callbacksTotal.inc({ result: 'refused' }, 0)
+callbacksTotal.inc({ result: 'failed' }, 0)
 
 const callbackLag = registerHistogram(
   'room_ledger_callback_lag_seconds',
@@ -108,7 +111,7 @@ export class CallbackMonitor {
       address: buildCallbackUrl(publicUrl ?? requestOrigin, live.callbackPathSecret && '{LIVE_CALLBACK_PATH_SECRET}'),
       since: this.startedAt,
       lastReceived: this.last,
-      results: Object.fromEntries(values.map(({ labels, value }) => [String(labels.result), value])),
+      results: Object.fromEntries(values.filter(({ value }) => value > 0).map(({ labels, value }) => [String(labels.result), value])),
       neverReceived: [...this.neverReceived],
       refusals: this.rejections.toReversed(),
       ...this.arrivals.report(),

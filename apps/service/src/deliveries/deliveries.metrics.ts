@@ -1,7 +1,8 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { CallbackForwarder } from '#feed/deliveries'
-import { registerCounter } from '#platform'
+import { getForwardingTargetName, type CallbackForwarder } from '#feed/deliveries'
+import { registerCounter, type Settings } from '#platform'
 import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
+import { SETTINGS } from '../infrastructure/tokens.js'
 import { DeliveryStatusService } from './delivery-status.service.js'
 import { FORWARDING } from './tokens.js'
 import { countByState } from './webhook-status.js'
@@ -29,9 +30,14 @@ export class DeliveriesMetrics implements OnModuleInit {
   constructor(
     private readonly status: DeliveryStatusService,
     @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
+    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   onModuleInit(): void {
+    // Prometheus sees a counter's first increment only if it has scraped the zero before.
+    for (const url of this.settings.live.callbackForwardUrls) {
+      forwardAttempts.inc({ target: getForwardingTargetName(url), result: 'lost' }, 0)
+    }
     registerSingleLabelGauge(
       'room_ledger_webhooks',
       'Webhooks by state: active, failing (a delivery is being retried), paused, or failed (retries stopped after three days)',

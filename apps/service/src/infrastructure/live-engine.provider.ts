@@ -1,5 +1,5 @@
 import type { Provider } from '@nestjs/common'
-import { createLiveEngine, getRemedyForVendorCode, type LiveEngineClient } from '#live-engine'
+import { createLiveEngine, getRemedyForVendorCode, getSeatListCommand, restCommands, type LiveEngineClient } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
 import type { Tracing } from './tracing/tracing.js'
@@ -9,6 +9,11 @@ const vendorCalls = registerCounter(
   'Calls to the vendor, including retries, by API and outcome (ok, refused, throttled, configuration, unknown)',
   ['api', 'outcome'],
 )
+// Prometheus sees a counter's first increment only if it has scraped the zero before.
+for (const api of [...Object.values(restCommands), getSeatListCommand]) {
+  vendorCalls.inc({ api, outcome: 'configuration' }, 0)
+  vendorCalls.inc({ api, outcome: 'throttled' }, 0)
+}
 
 const unsentVendorCalls = registerCounter(
   'room_ledger_vendor_calls_held_total',

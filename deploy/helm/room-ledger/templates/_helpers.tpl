@@ -4,6 +4,11 @@
 {{- $name | trunc 52 | trimSuffix "-" -}}
 {{- end -}}
 
+{{/* `toString` and `quote` would print a large number, such as an SDKAppID or a date, as 1.6e+09. */}}
+{{- define "room-ledger.string" -}}
+{{- ternary . (toJson .) (kindIs "string" .) -}}
+{{- end -}}
+
 {{- define "room-ledger.selectorLabels" -}}
 app.kubernetes.io/name: {{ .Chart.Name }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -58,7 +63,6 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- range $name, $value := merge $env $managed }}
 - name: {{ $name }}
-  {{- /* `quote` alone would print a large number such as an SDKAppID as 1.6e+09. */}}
-  value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
+  value: {{ include "room-ledger.string" $value | quote }}
 {{- end }}
 {{- end -}}
