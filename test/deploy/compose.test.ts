@@ -129,6 +129,8 @@ describe('the single-node and cluster setups', () => {
     ]
     const singleNodeNames = Object.keys(resolveCompose([]).services)
     expect(new Set(listWithDependencies('service'))).toEqual(new Set(singleNodeNames))
-    expect(new Set(listWithDependencies('proxy'))).toEqual(new Set(Object.keys(services).filter((name) => name === 'image' || !singleNodeNames.includes(name))))
+    expect(new Set(listWithDependencies('proxy'))).toEqual(
+      new Set(Object.keys(services).filter((name) => name === 'image' || !singleNodeNames.includes(name))),
+    )
   })
 })

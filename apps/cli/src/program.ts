@@ -23,6 +23,14 @@ const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, '
 export const createProgram = (): Command => {
   const program = new Command('room-ledger').description('Event-sourced record of live-streaming rooms.').version(version)
 
+  program.hook('preAction', async (_program, command) => {
+    // `doctor` reports these warnings among its findings.
+    if (command.name() !== 'doctor') {
+      const [{ readEnvWarnings }, { printError }] = await Promise.all([import('./settings.js'), import('./run-command.js')])
+      readEnvWarnings().forEach((warning) => printError(`Warning: ${warning}`))
+    }
+  })
+
   program
     .command('serve')
     .description('Run the service. If LIVE_BASE_URL is not set, also run a vendor sandbox. See docs/reference/settings.md')

@@ -6,6 +6,7 @@ import {
   SettingsError,
   createSettingsReader,
   isVariableSet,
+  listEnvWarnings,
   loadSettings,
   isVendorConfigured,
   withEnvFile,
@@ -18,6 +19,18 @@ import {
  * @throws SettingsError
  */
 export const readEnv = (): Environment => withEnvFile(process.env, '.env')
+
+/** Lists likely mistakes in the environment and `.env`. An unreadable file is left for the commands that need it to report. */
+export const readEnvWarnings = (): readonly string[] => {
+  try {
+    return listEnvWarnings(process.env, '.env')
+  } catch (error) {
+    if (error instanceof SettingsError) {
+      return []
+    }
+    throw error
+  }
+}
 
 /** Adds the settings for sandbox mode. `LIVE_BASE_URL` and the default `API_KEYS_FILE` are placeholders until the sandbox has started. */
 export const withSandboxDefaults = (env: Environment) => {

@@ -34,6 +34,16 @@ describe.runIf(process.platform === 'linux')('the file permission check at start
     await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
   })
 
+  it('rejects an unusable sink only for a new ledger', async () => {
+    const { file } = await writeKey(directory)
+    const env = { ...buildTestSettings(directory), AUDIT_CHECKPOINT_SINK: join(file, 'sink') }
+    await expect(loadAndVerifySettings(env)).rejects.toThrow('AUDIT_CHECKPOINT_SINK')
+
+    await writeFile(join(directory, 'room-ledger.db'), '')
+
+    expect(await loadAndVerifySettings(env)).toMatchObject({ dataDir: directory })
+  })
+
   it('reports no problem if all files are accessible', async () => {
     await writeKey(directory)
     await writeFile(join(directory, 'directory.db'), '')

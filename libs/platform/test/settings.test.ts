@@ -146,7 +146,7 @@ describe('loading the settings', () => {
     ['EVENTS_KEY_IN_QUERY', ['allow'], ['true', 'yes', 'Allow']],
     ['LEDGER_ORIGIN', ['ledger.example.org/rooms'], ['https://ledger.example.org', 'a b', 'a+b']],
     ['CORS_ORIGINS', ['https://a.example, http://localhost:5173'], ['*', 'a.example', 'https://a.example/', 'https://a.example/path']],
-    ['AUDIT_CHECKPOINT_SINK', ['/mnt/worm', 'https://worm.example/x'], ['http://worm.example', 's3://bucket']],
+    ['AUDIT_CHECKPOINT_SINK', ['/mnt/worm', 'https://worm.example/x'], ['http://worm.example', 's3://', 'gs://bucket']],
     ['LOG_LEVEL', ['fatal', 'trace', 'silent'], ['INFO']],
     ['REQUIRE_REASON', ['true', 'false'], ['1']],
   ])('accepts valid values of %s and reports invalid ones', (variable, validValues, invalidValues) => {

@@ -46,12 +46,15 @@ export const recordRestore = async (
  * Reads the external checkpoint storage (the sink). A read failure is only a warning, because it must not prevent a restore. The service
  * compares the log with the sink again when it starts.
  */
-const readSink = async ({ audit: { checkpointSink }, ledgerOrigin }: Settings, knownRestore: number): Promise<SinkState | undefined> => {
+const readSink = async (
+  { audit: { checkpointSink, s3 }, ledgerOrigin }: Settings,
+  knownRestore: number,
+): Promise<SinkState | undefined> => {
   if (checkpointSink === undefined) {
     return undefined
   }
   try {
-    return await readSinkState(openCheckpointSink(checkpointSink), ledgerOrigin, { mustExist: true, knownRestore })
+    return await readSinkState(openCheckpointSink(checkpointSink, s3), ledgerOrigin, { mustExist: true, knownRestore })
   } catch (error) {
     printError(
       `Warning: AUDIT_CHECKPOINT_SINK: ${(error as Error).message}. You may have to acknowledge the restore again after the service starts.`,

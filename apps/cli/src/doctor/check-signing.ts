@@ -18,7 +18,7 @@ import {
 } from '#audit'
 import { merkleTreeStreams } from '#ledger'
 import type { EventLog } from '#store'
-import { checkDirectoryWritable, type Settings } from '#platform/settings'
+import { checkSinkDirectory, type Settings } from '#platform/settings'
 import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
@@ -34,7 +34,7 @@ export const checkSigning = async (settings: SigningSettings, store: EventLog): 
  * the service is running.
  */
 export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
-  const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, ledgerOrigin, store)
+  const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, audit.s3, ledgerOrigin, store)
   const findings = sink ? [sink.finding] : []
   const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
   if (problem !== undefined) {
@@ -76,15 +76,16 @@ const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Sign
  */
 const checkSink = async (
   location: string,
+  s3: Settings['audit']['s3'],
   origin: string,
   store: EventLog,
 ): Promise<{ readonly finding: DoctorFinding; readonly checkpoint?: SignedTreeHead }> => {
   const failure = (message: string) => ({ finding: createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`) })
-  const directoryProblem = /^https:/i.test(location) ? undefined : checkDirectoryWritable(location)
+  const directoryProblem = checkSinkDirectory(location)
   if (directoryProblem !== undefined) {
     return failure(directoryProblem)
   }
-  const sink = openCheckpointSink(location)
+  const sink = openCheckpointSink(location, s3)
   try {
     const note = await sink.latest((await readLastCheckpoint(store)) !== undefined)
     if (note === undefined) {

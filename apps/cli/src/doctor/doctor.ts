@@ -1,7 +1,7 @@
 import { isVariableSet, isVendorConfigured, buildProductionChecklist, SettingsError, type Settings } from '#platform/settings'
 import { formatCount, print } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
-import { loadServeSettings, readEnv } from '../settings.js'
+import { loadServeSettings, readEnv, readEnvWarnings } from '../settings.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkRetention } from './check-retention.js'
@@ -55,6 +55,7 @@ export const runDoctor = async ({ callback }: { readonly callback?: string | tru
 
 /** @throws SettingsError if the settings are invalid, before any other check runs */
 async function* runChecks(testTarget: string | true | undefined): AsyncGenerator<DoctorFinding> {
+  yield* readEnvWarnings().map((warning) => createNoteFinding('settings', warning))
   const env = readEnv()
   const inSandbox = !isVendorConfigured(env)
   const settings = loadServeSettings(env)

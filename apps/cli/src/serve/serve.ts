@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import { makeOutputNonBlocking, isVendorConfigured, SettingsError, type Environment } from '#platform/settings'
+import { makeOutputNonBlocking, isVendorConfigured, getStartupExitCode, type Environment } from '#platform/settings'
 import { snapshotFileOwnership } from '../file-ownership.js'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
@@ -16,9 +16,6 @@ interface ServiceProgram {
   loadAndVerifySettings: SettingsValidator
   run(env: Environment): Promise<{ url: string }>
 }
-
-/** EX_CONFIG from sysexits.h: the settings are invalid. */
-const invalidSettingsExitCode = 78
 
 /** Runs `room-ledger serve`. If startup fails, it prints one message to standard error and sets the exit code. */
 export const serve = async (): Promise<void> => {
@@ -44,7 +41,7 @@ export const serve = async (): Promise<void> => {
     if (isStopping) {
       return
     }
-    reportFailure(error, error instanceof SettingsError ? invalidSettingsExitCode : 1)
+    reportFailure(error, getStartupExitCode(error))
     // Exit explicitly, because components that have already started would keep the process alive.
     process.exit()
   }

@@ -31,13 +31,13 @@ export const auditProviders: readonly Provider[] = [
       rootLogger: Logger,
     ): CheckpointSigner => {
       const logger = rootLogger.child({ context: 'audit' })
-      const { checkpointSink, checkpointIntervalMs } = settings.audit
+      const { checkpointSink, s3, checkpointIntervalMs } = settings.audit
       return createCheckpointSigner({
         auditLog,
         store,
         privateKey: signingKey.privateKey,
         verifier: signingKey.verifier,
-        sink: checkpointSink === undefined ? undefined : openCheckpointSink(checkpointSink),
+        sink: checkpointSink === undefined ? undefined : openCheckpointSink(checkpointSink, s3),
         intervalMs: checkpointIntervalMs,
         now: clock.now,
         logger,

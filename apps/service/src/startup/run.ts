@@ -1,16 +1,14 @@
-import { makeOutputNonBlocking, escapeControlCharacters, SettingsError, type Environment } from '#platform/settings'
+import { makeOutputNonBlocking, escapeControlCharacters, getStartupExitCode, type Environment } from '#platform/settings'
 import { loadAndVerifySettings } from './verify-settings.js'
 import type { RunningService } from './start.js'
 
 export { loadAndVerifySettings } from './verify-settings.js'
 
-/** EX_CONFIG from sysexits.h. */
-const invalidSettingsExitCode = 78
 const shutdownTimeoutMs = 9000
 
 const fail = (error: unknown): never => {
   process.stderr.write(`${escapeControlCharacters((error as Error).message)}\n`)
-  process.exit(error instanceof SettingsError ? invalidSettingsExitCode : 1)
+  process.exit(getStartupExitCode(error))
 }
 
 /** Runs the service as a process. Handles signals and exit codes, and prints a single message if startup fails. */

@@ -1,5 +1,5 @@
-import { constants, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { constants, existsSync, statSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { readKeyFile } from '#audit'
 import {
   openApiKeys,
@@ -8,6 +8,8 @@ import {
   checkDataDirectory,
   checkFileAccess,
   checkDirectoryWritable,
+  checkSinkDirectory,
+  isTemporaryProblem,
   probeListenAddress,
   type Environment,
   type Settings,
@@ -70,11 +72,21 @@ const createChecks = (settings: Settings): Readonly<Record<string, () => CheckRe
       }
       return `${signingKeyFile} ${key.why}${directoryProblem === undefined ? '' : `, and ${directoryProblem}`}`
     },
-    AUDIT_CHECKPOINT_SINK: () => (checkpointSink && !/^https:/i.test(checkpointSink) ? checkDirectoryWritable(checkpointSink) : undefined),
+    AUDIT_CHECKPOINT_SINK: () => checkpointSink && checkNewSink(checkpointSink, settings),
     DATA_DIR: () => checkDataDirectory(dataDir),
     // EventStoreDB is not checked here. Its driver gives better errors, and waits for a server that is still starting.
     EVENT_STORE_URL: () => (eventStore.kind === 'sqlite' ? checkSqliteFiles(eventStore.path) : undefined),
   }
+}
+
+/** Checks a sink before its first use. After that, the signer reports the sink's failures, and they must not prevent recording. */
+const checkNewSink = (sink: string, { dataDir, eventStore }: Settings): CheckResult => {
+  const localData = eventStore.kind === 'sqlite' ? eventStore.path : join(dataDir, 'derived')
+  if (existsSync(localData) || existsSync(join(sink, 'latest.txt'))) {
+    return undefined
+  }
+  const problem = checkSinkDirectory(sink)
+  return problem === undefined || isTemporaryProblem(problem) ? undefined : problem
 }
 
 const checkApiKeys = (file: string, isSandbox: boolean): CheckResult => {

@@ -3,7 +3,7 @@ import { getErrorMessage } from '#index/derived'
 import { parseUnverifiedCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { RestoreRecord } from '../restores/restore-record.js'
-import type { CheckpointSink } from './sink.js'
+import { SinkConflictError, type CheckpointSink } from './sinks/sink-files.js'
 import { CheckpointRefusedError, wasCheckpointLostInRestore, UnacknowledgedLossError, type SignedTreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
@@ -64,6 +64,7 @@ export const createCheckpointPublisher = (
   logger: Logger,
 ) => {
   let hasResponded = false
+  let isReadable = false
   let latest: SignedTreeHead | undefined
   let failure: string | undefined
 
@@ -117,7 +118,9 @@ export const createCheckpointPublisher = (
         const note = await sink.latest(last !== undefined)
         latest = note === undefined ? undefined : verifySinkNote(note, verifiers)
         hasResponded = true
+        isReadable = true
       } catch (error) {
+        isReadable = false
         recordFailure(error)
         if (error instanceof CheckpointRefusedError) {
           throw error
@@ -131,11 +134,23 @@ export const createCheckpointPublisher = (
     /** Sends the checkpoints that the sink does not have yet. It never throws. Failed uploads are retried on the next call. */
     publish: async (last: SignedCheckpoint): Promise<void> => {
       try {
-        for (const checkpoint of await readUnpublished(last)) {
-          await sink.put(checkpoint.size, checkpoint.note, checkpoint.restore)
-          latest = checkpoint
+        const unpublished = await readUnpublished(last)
+        for (const checkpoint of unpublished) {
+          try {
+            await sink.put(checkpoint.size, checkpoint.note, checkpoint.restore)
+            latest = checkpoint
+          } catch (error) {
+            // A damaged file in a write-once sink is permanent, and must not hold back the later checkpoints.
+            if (!(error instanceof SinkConflictError) || checkpoint.size === last.size) {
+              throw error
+            }
+            recordFailure(error)
+          }
         }
-        failure = undefined
+        // If nothing had to be written, only a successful read shows that the sink works.
+        if (isReadable || unpublished.length > 0) {
+          failure = undefined
+        }
       } catch (error) {
         recordFailure(error)
       }

@@ -26,7 +26,7 @@ const secretNames = [
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
 const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
 // The next two patterns find secrets in serialized JSON. A match ends at a line break or closing quote, never inside an escape sequence.
-const connectionString = /(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\[^n])+/gi
+const connectionString = /((?:esdb|kurrentdb)(?:\+discover)?:\/\/)(?:[^\s"\\]|\\[^n])+/gi
 const urlCredentials = /:\/\/(?:[^\s"\\/]|\\[^n])*@/g
 
 /** Redacts secrets inside strings, such as a URL in an error message, and escapes control characters. */

@@ -13,7 +13,9 @@ export const parseEventStoreUrl = (url: string): EventStoreSettings | undefined 
   if (path !== undefined) {
     return { kind: 'sqlite', path }
   }
-  return /^esdb(\+discover)?:\/\/./.test(url) ? { kind: 'eventstoredb', connectionString: url } : undefined
+  // KurrentDB's connection strings differ only in their scheme, which the driver does not know.
+  const connectionString = url.replace(/^kurrentdb/, 'esdb')
+  return /^esdb(\+discover)?:\/\/./.test(connectionString) ? { kind: 'eventstoredb', connectionString } : undefined
 }
 
 /** Describes a store in a form that is safe to display. */

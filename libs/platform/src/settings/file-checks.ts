@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, lstatSync, mkdtempSync, readdirSync, rmdirSync, statSync } from 'node:fs'
+import { accessSync, constants, existsSync, lstatSync, mkdtempSync, readdirSync, rmdirSync, statfsSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
 const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown reason'
@@ -10,6 +10,9 @@ const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException
 const suggestFix = (path: string, code: string, fixTarget = resolve(path)): string => {
   if (code === 'EROFS') {
     return ': the file system is read-only. Mount it read-write, or use a different path'
+  }
+  if (code === 'ENOSPC' || code === 'EDQUOT') {
+    return ': the disk is full. Free some space'
   }
   if (code === 'EPERM') {
     return ': a file attribute prevents changes (see lsattr). Remove the attribute, or use a different path'
@@ -49,13 +52,16 @@ export const checkFileAccess = (path: string, mode = constants.R_OK | constants.
   }
 }
 
+const createAndRemoveSubdirectory = (directory: string): void => rmdirSync(mkdtempSync(join(directory, '.room-ledger-')))
+
 /**
  * Checks that a directory is writable by creating and removing a subdirectory. If the directory does not exist, its nearest existing
  * ancestor is tested. Checking permissions is not enough, because root appears to have write access even to `/proc`. Nothing can be created
  * there, and Node's recursive `mkdir` would hang.
+ * @param probe Tests the nearest existing directory, and throws if it is not writable.
  * @returns a description of the problem and its fix, or undefined if the directory is writable.
  */
-export const checkDirectoryWritable = (directory: string): string | undefined => {
+export const checkDirectoryWritable = (directory: string, probe = createAndRemoveSubdirectory): string | undefined => {
   let existingPath = resolve(directory)
   let missingPath: string | undefined
   while (!existsSync(existingPath) && dirname(existingPath) !== existingPath) {
@@ -69,13 +75,31 @@ export const checkDirectoryWritable = (directory: string): string | undefined =>
     if (missingPath !== undefined && lstatSync(missingPath, { throwIfNoEntry: false })) {
       return `${missingPath} is a broken symbolic link`
     }
-    rmdirSync(mkdtempSync(join(existingPath, '.room-ledger-')))
+    probe(existingPath)
     return undefined
   } catch (error) {
     const code = getErrorCode(error)
     return `${existingPath} is not writable (${code})${suggestFix(existingPath, code)}`
   }
 }
+
+/** Checks that a checkpoint sink accepts files, if it is a directory. It may be append-only, so a test file could not be removed. */
+export const checkSinkDirectory = (sink: string): string | undefined => {
+  if (/^(https|s3):\/\//i.test(sink)) {
+    return undefined
+  }
+  return checkDirectoryWritable(sink, (existingPath) => {
+    accessSync(existingPath, constants.W_OK | constants.X_OK)
+    // A file system without blocks, such as /proc, can appear writable although it is not.
+    if (existingPath !== resolve(sink) && statfsSync(existingPath).blocks === 0) {
+      createAndRemoveSubdirectory(existingPath)
+    }
+  })
+}
+
+/** Checks whether a problem's message has the code of a fault that can pass without a change to the settings, such as a full disk. */
+export const isTemporaryProblem = (message: string): boolean =>
+  /\((ENOSPC|EDQUOT|EIO|ESTALE|ENOTCONN|ETIMEDOUT|EMFILE|ENFILE|ENOMEM|EADDRNOTAVAIL|EAI_AGAIN)\)/.test(message)
 
 /** Matches the service's files in the data directory, except the ledger and the key. This includes read models from earlier releases. */
 const serviceFileNames = /^(directory|audit|projections)\.db|^sandbox/

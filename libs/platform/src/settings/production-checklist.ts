@@ -34,7 +34,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
   const hasStorePassword = /^[^:]+:\/\/[^/?]*@/.test(connectionString)
   const hasDefaultPassword = connectionString.includes(':changeit@')
   const isSinkInDataDir =
-    audit.checkpointSink !== undefined && !/^https:/i.test(audit.checkpointSink) && isInside(dataDir, audit.checkpointSink)
+    audit.checkpointSink !== undefined && !/^(https|s3):/i.test(audit.checkpointSink) && isInside(dataDir, audit.checkpointSink)
   const allowsAnySender = live.callbackAllowedIps?.check(documentationAddress) ?? true
   /** Whether each checklist item applies to this deployment. Items that are not listed here always apply. */
   const appliesById: Readonly<Record<string, boolean>> = {

@@ -57,18 +57,46 @@ export const readAccessSettings = ({ string, path, secret, url, choice, ipRanges
 }
 
 /** Reads the `AUDIT_*` variables, which configure signed checkpoints. */
-export const readAuditSettings = ({ path, resolvePath, secret, integer, report }: SettingsReader, defaultKeyFile: string) => {
+export const readAuditSettings = (reader: SettingsReader, defaultKeyFile: string) => {
+  const { path, resolvePath, secret, integer, report } = reader
   const sink = secret('AUDIT_CHECKPOINT_SINK')
   const isUrl = sink !== undefined && /^[a-z][a-z\d+.-]*:\/\//i.test(sink)
-  if (isUrl && URL.parse(sink)?.protocol !== 'https:') {
-    report('AUDIT_CHECKPOINT_SINK', 'must be a directory or an https:// URL')
+  const isS3 = isUrl && /^s3:\/\/[a-z\d][a-z\d.-]*(\/[^?#]*)?$/i.test(sink)
+  if (isUrl && !isS3 && URL.parse(sink)?.protocol !== 'https:') {
+    report('AUDIT_CHECKPOINT_SINK', 'must be a directory or an https:// URL, or have the form s3://BUCKET/PREFIX')
   }
   return {
     signingKeyFile: path('AUDIT_SIGNING_KEY_FILE') ?? defaultKeyFile,
-    /** Where signed checkpoints are published: a directory or an HTTPS URL. */
+    /** Where signed checkpoints are published: a directory, an HTTPS URL, or an S3 bucket. */
     checkpointSink: sink === undefined || isUrl ? sink : resolvePath('AUDIT_CHECKPOINT_SINK', sink),
+    s3: readS3Settings(reader, isS3),
     checkpointIntervalMs: integer('AUDIT_CHECKPOINT_INTERVAL_MS', 60_000, 100, 86_400_000),
   }
+}
+
+/** Reads the `AUDIT_S3_*` variables. Returns undefined unless the sink is a bucket. */
+const readS3Settings = ({ string, secret, url, report }: SettingsReader, isS3: boolean) => {
+  const endpoint = url('AUDIT_S3_ENDPOINT')
+  const region = string('AUDIT_S3_REGION') ?? 'us-east-1'
+  const readCredential = (variable: string): string => {
+    const value = secret(variable) ?? ''
+    if (isS3 && !/^[ -~]+$/.test(value)) {
+      report(variable, 'is required with an s3:// AUDIT_CHECKPOINT_SINK, as one line of ASCII text')
+    }
+    return value
+  }
+  const accessKeyId = readCredential('AUDIT_S3_ACCESS_KEY_ID')
+  const secretAccessKey = readCredential('AUDIT_S3_SECRET_ACCESS_KEY')
+  if (endpoint?.protocol === 'http:' && !isLoopback(endpoint)) {
+    report('AUDIT_S3_ENDPOINT', 'must start with https://. Plain HTTP is allowed only for localhost')
+  }
+  if (!/^[\w-]+$/.test(region)) {
+    report('AUDIT_S3_REGION', 'must be the name of a region, such as ap-singapore')
+  }
+  if (isS3 && string('AUDIT_S3_ENDPOINT') === undefined) {
+    report('AUDIT_S3_ENDPOINT', 'is required with an s3:// AUDIT_CHECKPOINT_SINK. Example: https://cos.ap-singapore.myqcloud.com')
+  }
+  return isS3 && endpoint ? { endpoint: endpoint.href, region, accessKeyId, secretAccessKey } : undefined
 }
 
 /** Reads `LEDGER_ORIGIN`, `PUBLIC_URL`, and `CORS_ORIGINS`. */
@@ -134,5 +162,5 @@ export const readEventStoreSettings = (
     report('AUDIT_SIGNING_KEY_FILE', 'is required with EventStoreDB, because all instances must sign with the same key')
   }
   // Expand `~` in the connection string's certificate file options, as in every other path.
-  return { ...store, connectionString: url.replace(/(?<=[?&]\w+File=)~\/[^&]*/gi, expandHomeDirectory) }
+  return { ...store, connectionString: store.connectionString.replace(/(?<=[?&]\w+File=)~\/[^&]*/gi, expandHomeDirectory) }
 }

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type ListenOptions } from 'node:net'
+import { isTemporaryProblem } from './file-checks.js'
 
 export interface SettingProblem {
   readonly variable: string
@@ -15,6 +16,13 @@ export class SettingsError extends Error {
     super(`Invalid settings:\n${lines.join('')}See docs/reference/settings.md.`)
   }
 }
+
+/** EX_CONFIG from sysexits.h. */
+const invalidSettingsExitCode = 78
+
+/** Returns 78 only if a restart cannot help, because the systemd unit does not restart the service after that code. */
+export const getStartupExitCode = (error: unknown): number =>
+  error instanceof SettingsError && !error.problems.every(({ message }) => isTemporaryProblem(message)) ? invalidSettingsExitCode : 1
 
 /** Thrown when a configured port is already in use. Its message is a single sentence instead of a list of problems. */
 class PortInUseError extends SettingsError {

@@ -57,6 +57,12 @@ export const createSettingsReader = (env: Environment) => {
     if (existsSync(intendedPath)) {
       return intendedPath
     }
+    if (/\p{Cc}/u.test(intendedPath)) {
+      return reject(
+        variable,
+        'contains a control character. In double quotes, \\n is a line break, so use single quotes for a Windows path',
+      )
+    }
     if (hasShellSyntax(intendedPath) || hasStrayQuote(intendedPath)) {
       return reject(variable, 'contains shell syntax that was not expanded, such as $HOME, ~user, or a comment. Write the full path')
     }
@@ -121,7 +127,8 @@ export const createSettingsReader = (env: Environment) => {
 
   const choice = <Value extends string>(variable: string, fallback: Value, options: readonly Value[]): Value => {
     const value = string(variable) ?? fallback
-    const chosen = options.find((option) => option === value)
+    const normalizedValue = /^(true|false)$/i.test(value) ? value.toLowerCase() : value
+    const chosen = options.find((option) => option === normalizedValue)
     if (chosen === undefined) {
       report(variable, `must be one of ${options.filter((option) => option !== '').join(', ')}`)
     }
