@@ -1,6 +1,6 @@
 // Makes the ledger tamper-evident: a Merkle tree over the events, signed checkpoints, key rotation, and verifiable exports.
 // Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports,
-// and `restores/` detects and records the loss of events.
+// `event-index/` finds events without scanning the log, and `restores/` detects and records the loss of events.
 export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
 export {
   acknowledgeRestoreHint,
@@ -22,7 +22,7 @@ export { createKeyFile, readKeyFile, rotateKeyFile, getRotationFilePath } from '
 export { canRegisterSigningKey, registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
 export { isAuditedStream, type ErasureMarker } from './leaf.js'
 export { openAuditLogWriter, openAuditLogReader, type AuditLog } from './log/audit-log.js'
-export { findEventById } from './log/find-event.js'
+export type { EventQuery } from './event-index/event-query.js'
 export { buildInclusionProof } from './merkle/proofs.js'
 export { emptyRoot, computeRoot } from './merkle/tree.js'
 export { formatCheckpoint } from './notes/checkpoint.js'

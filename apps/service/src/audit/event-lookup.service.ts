@@ -1,10 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type AuditLog, type CheckpointStream, findEventById } from '#audit'
+import type { AuditLog } from '#audit'
 import { isRefusal } from '#ledger'
-import type { EventStore, RecordedEvent } from '#store'
+import type { RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
-import { AUDIT_LOG, EVENT_STORE } from '../infrastructure/tokens.js'
-import { CHECKPOINT_STREAM } from './tokens.js'
+import { AUDIT_LOG } from '../infrastructure/tokens.js'
 
 /** How long to wait for the Merkle tree to include the newest events. */
 const catchUpTimeoutMs = 5_000
@@ -13,9 +12,7 @@ const catchUpTimeoutMs = 5_000
 @Injectable()
 export class EventLookupService {
   constructor(
-    @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
-    @Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream,
   ) {}
 
   async findLeafIndex(eventId: string): Promise<number | ApiErrorResult> {
@@ -32,7 +29,7 @@ export class EventLookupService {
     if (isRefusal(index)) {
       return index
     }
-    const event = await findEventById({ store: this.store, log: this.auditLog, checkpoints: this.checkpointStream }, eventId)
+    const [event] = await Array.fromAsync(this.auditLog.readEvents({ eventIds: [eventId] }))
     return event ?? { refused: 'not-under-tree', eventId }
   }
 }

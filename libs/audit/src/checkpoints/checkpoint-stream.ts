@@ -63,14 +63,9 @@ export const openCheckpointStream = (store: EventStore) => {
     findLast,
     /** Returns up to `limit` checkpoints, newest first, starting at revision `from`. */
     page,
-    atMost,
     ofSize: async (size: number): Promise<SignedCheckpoint | undefined> => {
       const checkpoint = await atMost(size)
       return checkpoint?.size === size ? checkpoint : undefined
-    },
-    positionOf: async (revision: number): Promise<bigint> => {
-      const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { from: revision, limit: 1 }))
-      return event?.position ?? -1n
     },
     /** Returns the revision at which the checkpoint was stored, or undefined if another instance has stored a checkpoint first. */
     add: ({ size, root, note, createdAt, revision, restore }: SignedCheckpoint, keyId: string): Promise<number | undefined> => {

@@ -43,36 +43,46 @@ export const matchesExportFilter = (
   if (types && !types.includes(type)) {
     return false
   }
-  const occurredAt = metadata['occurredAt']
+  const occurredAt = getField(metadata, 'occurredAt')
   if (from !== undefined && !(typeof occurredAt === 'string' && occurredAt >= from)) {
     return false
   }
   if (to !== undefined && !(typeof occurredAt === 'string' && occurredAt < to)) {
     return false
   }
-  if (account === undefined) {
-    return true
-  }
-  const paths = ['owner', 'from', 'to', 'lastInfo.owner', 'parameters.owner', 'parameters.newOwner']
-  const admins = getFieldAtPath(data, 'admins')
-  const accounts = [
-    ...paths.map((path) => getFieldAtPath(data, path)),
-    getFieldAtPath(metadata, 'actor.id'),
+  return account === undefined || listNamedAccounts({ data, metadata }).includes(account)
+}
+
+/** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
+export const listNamedAccounts = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>): readonly string[] => {
+  const parameters = getField(data, 'parameters')
+  const admins = getField(data, 'admins')
+  const accounts: readonly unknown[] = [
+    getField(data, 'owner'),
+    getField(data, 'from'),
+    getField(data, 'to'),
+    getField(getField(data, 'lastInfo'), 'owner'),
+    getField(parameters, 'owner'),
+    getField(parameters, 'newOwner'),
+    getField(getField(metadata, 'actor'), 'id'),
     ...(Array.isArray(admins) ? admins : []),
   ]
-  return accounts.includes(account)
+  return accounts.filter((account) => typeof account === 'string')
 }
+
+/** Reads a field of a value that another program may have written, and that therefore may not be an object. */
+export const getField = (value: unknown, name: string): unknown => (value as Readonly<Record<string, unknown>> | null | undefined)?.[name]
 
 /** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
 export const getFieldAtPath = (value: unknown, path: string): unknown =>
-  path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
+  path.split('.').reduce(getField, value)
 
 /**
  * Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
  * `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
  */
 export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>) => {
-  const [erasureId, remains] = [getFieldAtPath(data, 'erasureId'), getFieldAtPath(metadata, 'remains')]
+  const [erasureId, remains] = [getField(data, 'erasureId'), getField(metadata, 'remains')]
   return typeof erasureId === 'string' && Array.isArray(remains) ? { erasureId, remains: remains as readonly unknown[] } : undefined
 }
 
@@ -116,8 +126,11 @@ export const createExportSelector = (filter: ExportFilter) => {
     },
     /** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
     isRequiredErasureRecord,
-    hasErasedEvents: (): boolean => hasRecordByErasureId.size > 0,
+    /** Returns the number of erasures that affected the events selected so far. */
+    countErasures: (): number => hasRecordByErasureId.size,
+    listErasureIds: (): readonly string[] => [...hasRecordByErasureId.keys()].map(String),
     /** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
     lacksRecordOf: (erasureId: unknown): boolean => hasRecordByErasureId.get(erasureId) === false,
   }
 }
+export type ExportSelector = ReturnType<typeof createExportSelector>

@@ -2,6 +2,10 @@ import { openProjector, openReadModelReader, type Projector, type ProjectorOptio
 import { buildConsistencyProof, buildInclusionProof } from '../merkle/proofs.js'
 import { computeRoot, getStoredNodeIndex } from '../merkle/tree.js'
 import { auditTables, createStoredTreeWriter, createStoredTreeReader } from './stored-tree.js'
+import type { EventQuery } from '../event-index/event-query.js'
+import { createEventIndexReader } from '../event-index/event-tables.js'
+import { readMatchingEvents, type ReadEventsOptions } from '../event-index/read-events.js'
+import { reindexEvents } from '../event-index/reindex-events.js'
 
 export interface AuditLogOptions extends ProjectorOptions {
   /** The streams whose events are added to the Merkle tree. A name that ends in `-` is treated as a prefix. */
@@ -22,14 +26,23 @@ export type AuditLog = ReturnType<typeof openAuditLogReader>
  * @throws Error if another process has the file open, or the file cannot be written.
  */
 export const openAuditLogWriter = (options: AuditLogOptions): Promise<Projector> =>
-  openProjector(options, auditTables, options.streams, (db) => createStoredTreeWriter(db, options.streams))
+  openProjector(options, auditTables, options.streams, (db) => {
+    const tree = createStoredTreeWriter(db, options.streams)
+    return {
+      writeBatch: tree.writeBatch,
+      rewrite: (change) => {
+        tree.rewrite(change)
+        return reindexEvents(db, options.store, options.streams, change)
+      },
+    }
+  })
 
 /**
  * Opens the query side of the audit log.
  * @param writer The projector from `openAuditLogWriter`. Closing the reader also closes it.
  */
 export const openAuditLogReader = (writer: Projector, { streams, ...options }: AuditLogOptions) => {
-  const { read, status, ...controls } = openReadModelReader(writer, options, createStoredTreeReader)
+  const { read, status, ...controls } = openReadModelReader(writer, options, (db) => ({ ...createStoredTreeReader(db), ...createEventIndexReader(db) }))
   return {
     ...controls,
     streams,
@@ -42,6 +55,14 @@ export const openAuditLogReader = (writer: Projector, { streams, ...options }: A
     root: (size: number) => read((tree) => computeRoot(tree.within(size), tree.readNode)),
     /** Returns an event's zero-based leaf index, or undefined if the event is not in the tree yet. */
     indexOf: (eventId: string) => read((tree) => tree.indexOf(eventId)),
+    /** Like `indexOf`, but by log position, which is unique even if the log has an event ID twice. */
+    indexAt: (position: bigint) => read((tree) => tree.indexAt(position)),
+    /**
+     * Yields the events that match a query, or any of several queries, in log order. Includes events that are not in the tree yet.
+     * @throws StoreUnavailableError
+     */
+    readEvents: (query: EventQuery | readonly EventQuery[], readOptions?: ReadEventsOptions) =>
+      readMatchingEvents({ store: options.store, streams, read }, [query].flat(), readOptions),
     /** @throws RangeError if there is no such leaf. */
     leafHash: (index: number) => read((tree) => tree.readNode(getStoredNodeIndex(0, tree.within(index + 1) - 1))),
     /**

@@ -4,15 +4,16 @@ import { createLogCheckpointWriter, type ReadModelSchema } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
 import { isAuditedStream, toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'
+import { createEventIndexWriter, eventIndexTables } from '../event-index/event-tables.js'
 
 export const auditTables: ReadModelSchema = {
-  formatVersion: 1,
+  formatVersion: 2,
   tables: `
   CREATE TABLE tree (size INTEGER NOT NULL) STRICT;
   INSERT INTO tree VALUES (0);
   CREATE TABLE nodes (chunk INTEGER PRIMARY KEY, hashes BLOB NOT NULL) STRICT;
-  CREATE TABLE places (event_id ANY PRIMARY KEY, place INTEGER NOT NULL) STRICT, WITHOUT ROWID;
-`,
+  CREATE TABLE event_ids (event_id ANY PRIMARY KEY, position INTEGER NOT NULL) STRICT, WITHOUT ROWID;
+  ${eventIndexTables}`,
 }
 
 /** Each row stores a 4 KiB chunk of hashes, so that a proof reads few rows and an append writes little data. */
@@ -24,7 +25,7 @@ const nodesPerRow = 128
 export const createStoredTreeReader = (db: DatabaseSync) => {
   const findSize = db.prepare('SELECT size FROM tree')
   const findRow = db.prepare('SELECT hashes FROM nodes WHERE chunk = ?')
-  const findLeafIndex = db.prepare('SELECT place FROM places WHERE event_id = ?')
+  const findLeaf = db.prepare('SELECT place, position FROM event_ids JOIN leaves USING (position) WHERE event_id = ?')
   let lastSize = 0
   const size = (): number => (lastSize = Number(findSize.get()?.['size']))
   /** Caches the last full row that was read, because exports read the leaves sequentially. */
@@ -61,20 +62,22 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
       }
       return node
     },
-    indexOf: (eventId: string): number | undefined => findLeafIndex.get(toEventKey(eventId))?.['place'] as number | undefined,
+    indexOf: (eventId: string): number | undefined => findLeaf.get(toEventKey(eventId))?.['place'] as number | undefined,
+    positionOf: (eventId: string): number | undefined => findLeaf.get(toEventKey(eventId))?.['position'] as number | undefined,
   }
 }
 
 /**
- * Appends events to the tree in the SQLite file.
+ * Appends events to the tree and the event index in the SQLite file.
  * @param streams The streams whose events become leaves, as in `AuditLogOptions`.
  */
 export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly string[]) => {
   const writeSize = db.prepare('UPDATE tree SET size = ?')
   // If an event ID appears twice in the log, lookups return its first occurrence.
-  const addLeafIndex = db.prepare('INSERT OR IGNORE INTO places VALUES (?, ?)')
-  const updateEventId = db.prepare('UPDATE OR REPLACE places SET event_id = ? WHERE event_id = ?')
+  const addEventId = db.prepare('INSERT OR IGNORE INTO event_ids VALUES (?, ?)')
+  const updateEventId = db.prepare('UPDATE OR REPLACE event_ids SET event_id = ? WHERE event_id = ?')
   const putRow = db.prepare('INSERT OR REPLACE INTO nodes VALUES (?, ?)')
+  const eventIndex = createEventIndexWriter(db)
   const writeCheckpoint = createLogCheckpointWriter(db)
   const { size, readNode, readRow } = createStoredTreeReader(db)
   let tree = createIncrementalTree(size(), readNode)
@@ -94,11 +97,10 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
       inTransaction(db, () => {
         const storedCount = countStoredNodes(tree.size())
         const nodes: Buffer[] = []
-        for (const event of events) {
-          if (!isAuditedStream(streams, event.stream)) {
-            continue
-          }
-          addLeafIndex.run(toEventKey(event.id), tree.size())
+        const auditedEvents = events.filter(({ stream }) => isAuditedStream(streams, stream))
+        eventIndex.add(auditedEvents, tree.size())
+        for (const event of auditedEvents) {
+          addEventId.run(toEventKey(event.id), event.position)
           for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) {
             nodes.push(node)
           }

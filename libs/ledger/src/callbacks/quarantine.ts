@@ -1,8 +1,8 @@
-import { validate as isUuid } from 'uuid'
 import type { Page } from '#index'
 import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
 import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
+import type { AuditLog } from '#audit'
 import { deriveId, createApiClientEventMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
@@ -27,11 +27,10 @@ export interface ReplayResult {
 /**
  * Lists and replays quarantined callbacks, oldest first. A callback is quarantined (stored in full) when the parser does not recognize it.
  */
-export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string) => {
+export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string, auditLog: Pick<AuditLog, 'readEvents'>) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
-    // The search scans the whole quarantine, so skip it if the ID is not a UUID.
-    for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : []) {
-      if (event.id === eventId && isQuarantinedCallback(event)) {
+    for await (const event of auditLog.readEvents({ eventIds: [eventId] })) {
+      if (isQuarantinedCallback(event)) {
         return event
       }
     }
@@ -45,7 +44,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       }
       const items: QuarantinedCallback[] = []
       let lastPosition: bigint | undefined
-      for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(afterPosition) })) {
+      for await (const event of auditLog.readEvents({ types: ['CallbackQuarantined'] }, { after: BigInt(afterPosition) })) {
         if (!isQuarantinedCallback(event)) {
           continue
         }
@@ -89,7 +88,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
 }
 export type Quarantine = ReturnType<typeof createQuarantine>
 
-const isQuarantinedCallback = ({ type, foreign }: RecordedEvent): boolean => type === 'CallbackQuarantined' && foreign === undefined
+const isQuarantinedCallback = ({ stream, type, foreign }: RecordedEvent): boolean => stream.startsWith(quarantinePrefix) && type === 'CallbackQuarantined' && foreign === undefined
 
 const toQuarantinedCallback = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
   eventId: id,

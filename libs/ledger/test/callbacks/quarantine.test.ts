@@ -2,13 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createQuarantine, isRefusal } from '../../src/index.js'
 import { createTestReceiver, today } from './receiver.js'
+import { createMemoryEventIndex } from '../../../audit/test/support/memory-event-index.js'
 
 const yesterday = '2026-03-26T17:29:16.000Z'
 
 const setUp = () => {
   const store = createMemoryStore()
   const { ledger, receive } = createTestReceiver(store)
-  const quarantine = createQuarantine(store, receive, () => today)
+  const quarantine = createQuarantine(store, receive, () => today, createMemoryEventIndex(store, ['callbackQuarantine-']))
   const send = (command: string | undefined, body: string) => receive({ command, body, receivedFrom: '127.0.0.1' })
   const listQuarantine = async () => {
     const page = await quarantine.list(50)

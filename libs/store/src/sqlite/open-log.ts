@@ -86,10 +86,13 @@ const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
   return {
     ...reader,
     logPage: (after, end, prefixes, limit) => {
+      // A read with a limit looks up specific events. It needs no whole page, and must see a rewrite that was committed a moment ago.
+      if (limit < Number.MAX_SAFE_INTEGER) {
+        return reader.logPage(after, end, prefixes, limit)
+      }
       const { events, position } = getPageAfter(after, end)
       const matching = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
-      // The cached end position is valid only for the whole page. If the page exceeds the limit, read a shorter page instead.
-      return matching.length <= limit ? { events: matching, position } : reader.logPage(after, end, prefixes, limit)
+      return { events: matching, position }
     },
   }
 }

@@ -1,12 +1,12 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { withoutForeignEvents, type EventStore, type RecordedEvent } from '#store'
+import { withoutForeignEvents, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
-import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner } from '#audit'
-import { getFieldAtPath, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
+import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner, type EventQuery } from '#audit'
+import { getFieldAtPath, matchesExportFilter, createExportSelector, hasExportFilter, type ExportFilter, type ExportSelector } from '../filter.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
-  readonly log: Pick<AuditLog, 'streams' | 'indexOf' | 'leafHash' | 'inclusion' | 'consistency'>
+  readonly log: Pick<AuditLog, 'streams' | 'status' | 'indexOf' | 'indexAt' | 'readEvents' | 'leafHash' | 'inclusion' | 'consistency'>
 }
 
 export interface ExportRequest {
@@ -63,7 +63,7 @@ const eventsPerYield = 100
 
 /**
  * Returns a function that reads the events for a single-room export in recording order. These are the room's events, any requested on-air
- * events, and all restore records. Returns undefined if the whole log must be scanned instead. That is necessary if the room's earliest
+ * events, and all restore records. Returns undefined if the log must be read instead. That is necessary if the room's earliest
  * events cannot be read from its streams, or if an erasure has changed a restore record.
  */
 const openRoomReader = async (store: ExportSource['store'], roomId: string, types: ExportFilter['types']) => {
@@ -95,6 +95,37 @@ const openRoomReader = async (store: ExportSource['store'], roomId: string, type
 }
 
 /**
+ * Reads the events that a filtered export may contain, in recording order: the matches of the filter, all restore records, and the records
+ * of the erasures that the selector has met.
+ */
+async function* readThroughIndex(
+  log: ExportSource['log'],
+  { filter: { account, types, from, to }, subjectEventIds, missingEvents }: EventSelection,
+  selector: ExportSelector,
+  start: bigint | undefined,
+): AsyncGenerator<RecordedEvent> {
+  const query: EventQuery = { account, types, from, to, eventIds: subjectEventIds && [...subjectEventIds] }
+  const onMissing = (): void => {
+    if (!missingEvents) {
+      throw new LedgerAlteredError('An event of the Merkle tree is missing from the log')
+    }
+  }
+  let after = start
+  let erasureIds: readonly string[]
+  do {
+    erasureIds = selector.listErasureIds()
+    for await (const event of log.readEvents([query, { isRestore: true }, { erasureIds }], { after, onMissing })) {
+      yield event
+      after = event.position
+      // An erasure's records follow the events that it changed, so continuing from here with a wider query finds all of them.
+      if (selector.countErasures() > erasureIds.length) {
+        break
+      }
+    }
+  } while (selector.countErasures() > erasureIds.length)
+}
+
+/**
  * Yields an export's events in recording order, each with its leaf. Every leaf is checked against the Merkle tree.
  * @param includeErasureRecords Also yields the erasure records that are needed to verify erased events.
  * @throws LedgerAlteredError
@@ -102,12 +133,19 @@ const openRoomReader = async (store: ExportSource['store'], roomId: string, type
  */
 export async function* readEventsForExport(
   { store, log }: ExportSource,
-  { filter, subjectEventIds, checkpoint: { size }, missingEvents }: EventSelection,
+  selection: EventSelection,
   includeErasureRecords: boolean,
 ) {
+  const { filter, subjectEventIds, missingEvents } = selection
+  const { size } = selection.checkpoint
+  const isFiltered = hasExportFilter(filter)
   const room = filter.roomId === undefined ? undefined : await openRoomReader(store, filter.roomId, filter.types)
-  const readAfter = (last?: RecordedEvent) => room?.(last) ?? store.readAll({ after: last?.position, prefixes: log.streams })
   const selector = createExportSelector(filter)
+  const readAfter = (last?: RecordedEvent): AsyncIterable<RecordedEvent> =>
+    isFiltered
+      ? (room?.(last) ?? readThroughIndex(log, selection, selector, last?.position))
+      : store.readAll({ after: last?.position, prefixes: log.streams })
+  const readsEveryLeaf = !isFiltered && !missingEvents
   const isSelected = (event: RecordedEvent): boolean => {
     const isRestore = event.stream === restoresStream
     const matchesSubject = isRestore || filter.subject === undefined || subjectEventIds?.has(event.id) === true
@@ -122,10 +160,13 @@ export async function* readEventsForExport(
     if (!room && !isAuditedStream(log.streams, event.stream)) {
       continue
     }
-    const index = room || missingEvents ? log.indexOf(event.id) : scanned
+    const index = readsEveryLeaf ? scanned : log.indexAt(event.position)
     // An erasure changes event IDs. While it is in progress, the Merkle tree does not contain the new IDs yet.
-    if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
+    if ((room || missingEvents) && getFieldAtPath(event.metadata, 'erasure') !== undefined && log.indexOf(event.id) === undefined) {
       throw new ErasedAfterCheckpointError()
+    }
+    if (index === undefined && log.status().size < size) {
+      throw new StoreUnavailableError('The Merkle tree is being rebuilt. Request the export again.')
     }
     // Any other event that is missing from the tree was recorded after the checkpoint, so the export ends here.
     if (index === undefined || index >= size) {
@@ -145,7 +186,7 @@ export async function* readEventsForExport(
       await yieldToEventLoop()
     }
   }
-  if (selector.hasErasedEvents()) {
+  if (selector.countErasures() > 0) {
     for await (const event of readAfter(last)) {
       if (selector.isRequiredErasureRecord(event)) {
         throw new ErasedAfterCheckpointError()
@@ -159,7 +200,7 @@ export async function* readEventsForExport(
       }
     }
   }
-  if (!room && !missingEvents && scanned !== size) {
+  if (readsEveryLeaf && scanned !== size) {
     throw new LedgerAlteredError(`The log has ${scanned} events, but the Merkle tree has ${size}`)
   }
 }

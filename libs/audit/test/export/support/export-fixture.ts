@@ -22,6 +22,7 @@ import {
 } from '../../../src/export/index.js'
 import type { VerifyExportOptions } from '../../../src/export/verify/verify-export.js'
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
+import { createMemoryEventIndex } from '../../support/memory-event-index.js'
 
 export const origin = 'ledger.example/1'
 
@@ -136,7 +137,7 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
   const source: ExportSource = {
     store,
     log: {
-      streams: ['room-', 'auditAccess', 'erasures'],
+      ...createMemoryEventIndex(store, ['room-', 'auditAccess', 'erasures'], events),
       indexOf: (id) => indexesById.get(id),
       leafHash: (index) => hashes[index]!,
       inclusion: (index, size) => buildInclusionProof(index, size, readNode),
