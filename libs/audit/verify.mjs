@@ -1035,33 +1035,39 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 	const toStreamName = types !== void 0 && isOnAirEventType(type) ? toOnAirStreamName : toRoomStreamName;
 	if (roomId !== void 0 && stream !== toStreamName(roomId)) return false;
 	if (types && !types.includes(type)) return false;
-	const occurredAt = metadata["occurredAt"];
+	const occurredAt = getField(metadata, "occurredAt");
 	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
 	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
-	if (account === void 0) return true;
-	const paths = [
-		"owner",
-		"from",
-		"to",
-		"lastInfo.owner",
-		"parameters.owner",
-		"parameters.newOwner"
-	];
-	const admins = getFieldAtPath(data, "admins");
-	return [
-		...paths.map((path) => getFieldAtPath(data, path)),
-		getFieldAtPath(metadata, "actor.id"),
-		...Array.isArray(admins) ? admins : []
-	].includes(account);
+	return account === void 0 || listNamedAccounts({
+		data,
+		metadata
+	}).includes(account);
 };
+/** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
+var listNamedAccounts = ({ data, metadata }) => {
+	const parameters = getField(data, "parameters");
+	const admins = getField(data, "admins");
+	return [
+		getField(data, "owner"),
+		getField(data, "from"),
+		getField(data, "to"),
+		getField(getField(data, "lastInfo"), "owner"),
+		getField(parameters, "owner"),
+		getField(parameters, "newOwner"),
+		getField(getField(metadata, "actor"), "id"),
+		...Array.isArray(admins) ? admins : []
+	].filter((account) => typeof account === "string");
+};
+/** Reads a field of a value that another program may have written, and that therefore may not be an object. */
+var getField = (value, name) => value?.[name];
 /** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
-var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
+var getFieldAtPath = (value, path) => path.split(".").reduce(getField, value);
 /**
 * Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
 * `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
 */
 var parseErasureRecord = ({ data, metadata }) => {
-	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
+	const [erasureId, remains] = [getField(data, "erasureId"), getField(metadata, "remains")];
 	return typeof erasureId === "string" && Array.isArray(remains) ? {
 		erasureId,
 		remains
@@ -1094,7 +1100,9 @@ var createExportSelector = (filter) => {
 		},
 		/** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
 		isRequiredErasureRecord,
-		hasErasedEvents: () => hasRecordByErasureId.size > 0,
+		/** Returns the number of erasures that affected the events selected so far. */
+		countErasures: () => hasRecordByErasureId.size,
+		listErasureIds: () => [...hasRecordByErasureId.keys()].map(String),
 		/** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
 		lacksRecordOf: (erasureId) => hasRecordByErasureId.get(erasureId) === false
 	};

@@ -11,9 +11,7 @@ const catchUpTimeoutMs = 5_000
 /** Finds events by ID, including ones that were just appended. It uses the Merkle tree, because the store does not index event IDs. */
 @Injectable()
 export class EventLookupService {
-  constructor(
-    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
-  ) {}
+  constructor(@Inject(AUDIT_LOG) private readonly auditLog: AuditLog) {}
 
   async findLeafIndex(eventId: string): Promise<number | ApiErrorResult> {
     const index = this.auditLog.indexOf(eventId)

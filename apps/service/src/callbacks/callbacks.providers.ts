@@ -90,7 +90,8 @@ export const callbackProviders: Provider[] = [
   {
     provide: QUARANTINE,
     inject: [EVENT_STORE, CALLBACK_RECEIVER, Clock, AUDIT_LOG],
-    useFactory: (store: EventStore, receiver: CallbackReceiver, clock: Clock, auditLog: AuditLog) => createQuarantine(store, receiver.receive, clock.now, auditLog),
+    useFactory: (store: EventStore, receiver: CallbackReceiver, clock: Clock, auditLog: AuditLog) =>
+      createQuarantine(store, receiver.receive, clock.now, auditLog),
   },
   {
     provide: BeforeHookService,

@@ -57,7 +57,11 @@ export async function* readMatchingEvents(
 }
 
 /** Creates a function that returns the next page of a query's positions, up to `end`. */
-const createPositionFinder = async ({ read }: IndexedLog, query: EventQuery, end: number): Promise<(after: number) => readonly number[]> => {
+const createPositionFinder = async (
+  { read }: IndexedLog,
+  query: EventQuery,
+  end: number,
+): Promise<(after: number) => readonly number[]> => {
   if (!query.eventIds) {
     return (after) => read((index) => index.findPositions(query, after, end, leavesPerPage))
   }

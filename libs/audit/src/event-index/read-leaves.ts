@@ -33,7 +33,11 @@ export async function* readLeaves(log: AuditedLog, leaves: readonly LeafLocation
   }
 }
 
-const readRange = async ({ store, streams }: AuditedLog, first: LeafLocation, last: LeafLocation): Promise<ReadonlyMap<number, RecordedEvent>> => {
+const readRange = async (
+  { store, streams }: AuditedLog,
+  first: LeafLocation,
+  last: LeafLocation,
+): Promise<ReadonlyMap<number, RecordedEvent>> => {
   const eventsByPosition = new Map<number, RecordedEvent>()
   let after = BigInt(first.previousPosition)
   // One read is enough, unless the prefixes also match another program's streams.

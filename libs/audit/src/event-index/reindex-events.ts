@@ -6,7 +6,12 @@ import { createEventIndexReader, createEventIndexWriter } from './event-tables.j
 import { leavesPerPage, readLeaves } from './read-leaves.js'
 
 /** Updates the index entries of rewritten events, one page at a time. */
-export const reindexEvents = async (db: DatabaseSync, store: EventLog, streams: readonly string[], change: RewriteSummary): Promise<void> => {
+export const reindexEvents = async (
+  db: DatabaseSync,
+  store: EventLog,
+  streams: readonly string[],
+  change: RewriteSummary,
+): Promise<void> => {
   const reader = createEventIndexReader(db)
   const writer = createEventIndexWriter(db)
   const rewrittenStreams = change.streams.filter((stream) => isAuditedStream(streams, stream))

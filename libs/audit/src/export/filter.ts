@@ -74,8 +74,7 @@ export const listNamedAccounts = ({ data, metadata }: Pick<EventContent, 'data' 
 export const getField = (value: unknown, name: string): unknown => (value as Readonly<Record<string, unknown>> | null | undefined)?.[name]
 
 /** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
-export const getFieldAtPath = (value: unknown, path: string): unknown =>
-  path.split('.').reduce(getField, value)
+export const getFieldAtPath = (value: unknown, path: string): unknown => path.split('.').reduce(getField, value)
 
 /**
  * Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,

@@ -42,7 +42,10 @@ export const openAuditLogWriter = (options: AuditLogOptions): Promise<Projector>
  * @param writer The projector from `openAuditLogWriter`. Closing the reader also closes it.
  */
 export const openAuditLogReader = (writer: Projector, { streams, ...options }: AuditLogOptions) => {
-  const { read, status, ...controls } = openReadModelReader(writer, options, (db) => ({ ...createStoredTreeReader(db), ...createEventIndexReader(db) }))
+  const { read, status, ...controls } = openReadModelReader(writer, options, (db) => ({
+    ...createStoredTreeReader(db),
+    ...createEventIndexReader(db),
+  }))
   return {
     ...controls,
     streams,

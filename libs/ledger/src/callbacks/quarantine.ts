@@ -27,7 +27,12 @@ export interface ReplayResult {
 /**
  * Lists and replays quarantined callbacks, oldest first. A callback is quarantined (stored in full) when the parser does not recognize it.
  */
-export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string, auditLog: Pick<AuditLog, 'readEvents'>) => {
+export const createQuarantine = (
+  store: EventStore,
+  receive: CallbackReceiver['receive'],
+  now: () => string,
+  auditLog: Pick<AuditLog, 'readEvents'>,
+) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
     for await (const event of auditLog.readEvents({ eventIds: [eventId] })) {
       if (isQuarantinedCallback(event)) {
@@ -88,7 +93,8 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
 }
 export type Quarantine = ReturnType<typeof createQuarantine>
 
-const isQuarantinedCallback = ({ stream, type, foreign }: RecordedEvent): boolean => stream.startsWith(quarantinePrefix) && type === 'CallbackQuarantined' && foreign === undefined
+const isQuarantinedCallback = ({ stream, type, foreign }: RecordedEvent): boolean =>
+  stream.startsWith(quarantinePrefix) && type === 'CallbackQuarantined' && foreign === undefined
 
 const toQuarantinedCallback = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
   eventId: id,

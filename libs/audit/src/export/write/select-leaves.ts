@@ -1,8 +1,24 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { withoutForeignEvents, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
-import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner, type EventQuery } from '#audit'
-import { getFieldAtPath, matchesExportFilter, createExportSelector, hasExportFilter, type ExportFilter, type ExportSelector } from '../filter.js'
+import {
+  hashLeaf,
+  isAuditedStream,
+  restoresStream,
+  toMerkleLeaf,
+  type AuditLog,
+  type MissingEventRange,
+  type NoteSigner,
+  type EventQuery,
+} from '#audit'
+import {
+  getFieldAtPath,
+  matchesExportFilter,
+  createExportSelector,
+  hasExportFilter,
+  type ExportFilter,
+  type ExportSelector,
+} from '../filter.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
@@ -131,11 +147,7 @@ async function* readThroughIndex(
  * @throws LedgerAlteredError
  * @throws ErasedAfterCheckpointError
  */
-export async function* readEventsForExport(
-  { store, log }: ExportSource,
-  selection: EventSelection,
-  includeErasureRecords: boolean,
-) {
+export async function* readEventsForExport({ store, log }: ExportSource, selection: EventSelection, includeErasureRecords: boolean) {
   const { filter, subjectEventIds, missingEvents } = selection
   const { size } = selection.checkpoint
   const isFiltered = hasExportFilter(filter)
