@@ -55,7 +55,7 @@ it('only the certificate job can access the CA key', () => {
 
 it('the proxy balances load across both instances, checks their readiness, and never retries write requests', () => {
   const caddyfile = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
-  expect(/reverse_proxy (.*) \{/.exec(caddyfile)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
+  expect(/reverse_proxy ([^@\n]*) \{/.exec(caddyfile)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
   expect(caddyfile).toContain('health_uri /health/ready')
   // Without this option, the proxy retries only read requests.
   expect(caddyfile).not.toContain('lb_retry_match')

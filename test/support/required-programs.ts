@@ -2,8 +2,8 @@ import { accessSync, constants, globSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, it } from 'vitest'
 
-/** Programs that Debian does not package. `.ci/run` can install them only where micromamba is available. */
-const notInDebian = ['duckdb', 'helm']
+/** Programs that Debian does not package in a recent version. `.ci/run` can install them only where micromamba is available. */
+const notInDebian = ['caddy', 'duckdb', 'helm', 'minio']
 
 /** Cheaper alternatives to prefer. The headless Chromium shell uses half the CPU time of the full browser. */
 const lighterAlternatives: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
