@@ -9,6 +9,8 @@ export interface KillableCluster {
   start(): Promise<void>
   /** Sends SIGKILL to the leader. */
   killLeader(): Promise<KilledLeader>
+  /** Suspends the leader for a time, and resolves when the cluster is complete again. */
+  freezeLeader(ms: number): Promise<void>
   kill(): Promise<void>
 }
 
@@ -93,6 +95,10 @@ export const createKillableCluster = ({ command, killCommand, port, data }: Kill
         electedMs: waitForElection(ports[index]!).then((electedAt) => electedAt - killedAt),
         restart: async () => void (await ensureAllNodesRunning()),
       }
+    },
+    freezeLeader: async (ms) => {
+      await nodes[await ensureAllNodesRunning()]!.freeze(ms)
+      await ensureAllNodesRunning()
     },
     kill: async () => void (await Promise.all(nodes.map((node) => node.kill()))),
   }

@@ -8,6 +8,8 @@ export interface KillableServer {
   /** Starts the server and waits until it responds. Returns the startup time in milliseconds. */
   start(): Promise<number>
   isRunning(): boolean
+  /** Suspends the server's processes for a time. Its connections stay open. */
+  freeze(ms: number): Promise<void>
   /** Sends SIGKILL to the server and all of its child processes. */
   kill(): Promise<void>
 }
@@ -57,6 +59,11 @@ export const createKillableServer = ({ command, killCommand, port, data, extraEn
         }
         await delay(50)
       }
+    },
+    freeze: async (ms) => {
+      process.kill(-child!.pid!, 'SIGSTOP')
+      await delay(ms)
+      process.kill(-child!.pid!, 'SIGCONT')
     },
     kill: async () => {
       if (child?.pid === undefined || !isRunning()) {
