@@ -473,6 +473,9 @@ components:
             - reconciliation
           description: How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback
             reported it.
+        imported:
+          type: boolean
+          description: Present if the callback came from an imported file instead of the vendor. An import is only as trustworthy as its file.
         timesource:
           type: string
           enum:

@@ -25,7 +25,7 @@ export const captureRoutes = async <Result>(start: () => Promise<Result>): Promi
   subscribe('fastify.initialization', onStart)
   try {
     const result = await start()
-    const routes = instances.find((instanceRoutes) => instanceRoutes.some(({ url }) => url === '/health/live')) ?? []
+    const routes = instances.find((instanceRoutes) => instanceRoutes.some(({ url }) => url === '/health/ready')) ?? []
     return { started: result, routes }
   } finally {
     unsubscribe('fastify.initialization', onStart)

@@ -11,6 +11,7 @@ import {
   type RecordedErasure,
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
+import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
 import { logger } from './logger.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
@@ -40,9 +41,15 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   if (storeProblem) {
     throw new UserError(storeProblem)
   }
-  const { store, now } = await openLocalLedger(settings, 'To erase the account through the running service, call POST /v1/erasures.')
+  const { store, now, ledger } = await openLocalLedger(
+    settings,
+    'To erase the account through the running service, call POST /v1/erasures.',
+  )
   const exiting = new AbortController()
   try {
+    if (!options.dryRun) {
+      await drainLocalInbox(settings, { store, now, ledger })
+    }
     const feed = createFeed({ store })
     // It is safe to delete the read-model databases, because the service rebuilds them when it starts.
     const removeDerivedFiles = async (): Promise<void> =>
@@ -67,7 +74,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
     const results = await eraseEach(erasures, accounts, options)
-    const steps = await remaining()
+    const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
     const outputs = results.map((result) =>
       'error' in result ? result : { ...result, remaining: [...steps, ...describeKeptMentions(result.mentions)] },
     )

@@ -34,6 +34,7 @@ export const createProgram = (): Command => {
   program
     .command('serve')
     .description('Run the service. If LIVE_BASE_URL is not set, also run a vendor sandbox. See docs/reference/settings.md')
+    .option('--inbox-only', 'accept and forward callbacks without opening the store, as during a restore or a migration')
     .action(lazy(async () => (await import('./serve/serve.js')).serve))
 
   program

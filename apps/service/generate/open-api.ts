@@ -5,7 +5,6 @@ import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
 import { findCompletenessRules } from '../src/completeness/route-rules.js'
-import type { InfrastructureOptions } from '../src/infrastructure/infrastructure.module.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
 import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
 import { expiredBeforeSchema } from './completeness.js'
@@ -44,7 +43,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     sumBroadcasts: ['apps/service/src/broadcasts/queries/summarize-broadcasts.handler.ts', 'BroadcastSummary'],
   })
   // Preview mode creates no providers, so the application needs neither settings nor a store.
-  const module = AppModule.forRoot({} as InfrastructureOptions)
+  const module = AppModule.forRoot({} as Parameters<typeof AppModule.forRoot>[0])
   const app = await NestFactory.create(module, new FastifyAdapter(), { logger: false, preview: true, abortOnError: false })
   const config = new DocumentBuilder()
     .setOpenAPIVersion('3.1.0')

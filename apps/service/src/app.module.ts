@@ -6,6 +6,8 @@ import { AdminModule } from './admin/admin.module.js'
 import { AuditModule } from './audit/audit.module.js'
 import { AuthModule } from './auth/auth.module.js'
 import { BroadcastsModule } from './broadcasts/broadcasts.module.js'
+import type { CallbackGateway } from './callbacks/callback-gateway.js'
+import { CallbackGatewayModule } from './callbacks/callback-gateway.module.js'
 import { CallbacksModule } from './callbacks/callbacks.module.js'
 import { DeliveriesModule } from './deliveries/deliveries.module.js'
 import { ErasureModule } from './erasure/erasure.module.js'
@@ -42,7 +44,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
   ],
 })
 export class AppModule {
-  static forRoot(options: InfrastructureOptions): DynamicModule {
-    return { module: AppModule, imports: [InfrastructureModule.forRoot(options)] }
+  static forRoot(options: InfrastructureOptions & { readonly gateway: CallbackGateway }): DynamicModule {
+    return { module: AppModule, imports: [InfrastructureModule.forRoot(options), CallbackGatewayModule.forRoot(options.gateway)] }
   }
 }

@@ -1,12 +1,12 @@
-import { Inject, Injectable, Optional } from '@nestjs/common'
+import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { CallbackExtension, RetentionService, Reconciler } from '#ledger'
+import type { CallbackReceiver, RetentionService, Reconciler } from '#ledger'
 import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
-import { ReceivedCallbackLog } from './callbacks/arrival-log.js'
-import { BeforeHookService } from './callbacks/before-hook.service.js'
+import { CallbackGateway } from './callbacks/callback-gateway.js'
+import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
 import { DeliveriesService } from './deliveries/deliveries.service.js'
 import { ErasureSync } from './erasure/erasure-sync.service.js'
 import { ErasureService } from './erasure/erasure.service.js'
@@ -17,13 +17,15 @@ import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
 import type { Resources } from './infrastructure/resources.js'
 import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
-import { CALLBACK_EXTENSION, LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
+import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
 import { RECONCILER } from './reconciliation/tokens.js'
 
 export interface HttpServer {
-  /** Registers the routes, starts listening, and returns the URL. */
+  /** Starts serving all routes, and returns the URL. The port may already be open for callbacks. */
   listen(): Promise<string>
+  /** Responds with 503 to everything except callbacks and their health check, and waits for the requests in flight. */
+  closeApi(timeoutMs: number): Promise<void>
   /** Stops accepting connections and waits for the requests in flight. Connections still open after `timeoutMs` are destroyed. */
   close(timeoutMs: number): Promise<void>
 }
@@ -31,8 +33,11 @@ export interface HttpServer {
 // The service promises to exit within 10 s of SIGTERM. These timeouts leave time for the final checkpoint.
 /** At shutdown, vendor calls and deliveries are abandoned after this timeout. They are resolved or retried after the next startup. */
 const outboundTimeoutMs = 5_000
-const requestsTimeoutMs = 7_000
-const extensionTimeoutMs = 500
+const apiTimeoutMs = 4_500
+const callbacksTimeoutMs = 2_000
+const lastWritesTimeoutMs = 500
+/** A short backlog is recorded before the service becomes ready. A longer one drains in the background. */
+const startupDrainTimeoutMs = 2_000
 
 /** Runs the startup and shutdown steps. They are listed here instead of in module hooks, because their order matters. */
 @Injectable()
@@ -49,16 +54,15 @@ export class LifecycleService {
     private readonly erasureService: ErasureService,
     private readonly erasureSync: ErasureSync,
     private readonly deliveries: DeliveriesService,
-    private readonly beforeHooks: BeforeHookService,
-    private readonly arrivalLog: ReceivedCallbackLog,
+    private readonly gateway: CallbackGateway,
     private readonly projectionWatchdog: ProjectionWatchdog,
     private readonly readModelMonitor: ReadModelMonitor,
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,
-    @Optional() @Inject(CALLBACK_EXTENSION) private readonly callbackExtension?: CallbackExtension,
+    @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
   ) {}
 
-  /** Starts the service and returns its URL. If a step fails, it closes all resources and rethrows the error. */
+  /** Starts the service and returns its URL. Until step 4, callbacks go to the inbox. If a step fails, the caller closes the store. */
   async start(http: HttpServer): Promise<string> {
     const { store, projections, roomIndex, auditLog } = this.resources
     try {
@@ -71,13 +75,18 @@ export class LifecycleService {
       // 3. Register the backends that callbacks are forwarded to, so that they do not miss the first callback.
       await this.deliveries.registerForwardTargets()
 
-      // 4. Accept requests.
+      // 4. Record callbacks in the store, beginning with those in the inbox.
+      this.gateway.intake.start(this.receiver)
+      await withTimeout(startupDrainTimeoutMs, () => this.gateway.intake.flush()).catch(() => undefined)
+
+      // 5. Accept all requests.
       const url = await http.listen()
       this.publicUrl.setListeningUrl(url)
 
-      // 5. Start the background jobs.
-      this.arrivalLog.start()
-      this.callbackExtension?.start()
+      // 6. Start the background jobs.
+      this.gateway.receivedLog.start()
+      this.gateway.startForwarding()
+      this.receiver.presence.start()
       this.reconciler.start()
       this.retention.start()
       this.projectionWatchdog.start()
@@ -90,41 +99,44 @@ export class LifecycleService {
     } catch (error) {
       this.shutdownSignal.abort()
       this.erasureSync.stop()
+      void this.gateway.intake.stop()
       // Ignore errors from closing. They often have the same cause, and the original error explains how to fix it.
-      await this.closeResources().catch(() => undefined)
+      await Promise.allSettled([this.tracing?.close(), this.liveEngine.close()])
       throw error
     }
   }
 
   async stop(http: HttpServer): Promise<void> {
-    // 1. Finish the requests in flight while the background jobs wind down.
-    await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
+    // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted.
+    const backgroundStopped = this.stopBackgroundWork()
+    await Promise.all([http.closeApi(apiTimeoutMs), withTimeout(apiTimeoutMs, () => backgroundStopped).catch(() => undefined)])
 
-    // 2. Store the callbacks that the service has responded to but not yet written to disk, such as permission callbacks (before-hooks).
-    const extensionStopped = withTimeout(extensionTimeoutMs, async () => this.callbackExtension?.stop()).catch(() => undefined)
-    await Promise.all([this.beforeHooks.close(), extensionStopped])
+    // 2. Close the port. A callback that arrived later would stay in the inbox of an instance that may never start again.
+    await Promise.all([http.close(callbacksTimeoutMs), backgroundStopped])
 
-    // 3. Sign a final checkpoint, now that nothing else is written.
+    // 3. Finish the writes that follow a response. A backlog stays in the inbox until the next startup.
+    await this.gateway.finishRequests()
+    await withTimeout(lastWritesTimeoutMs, () => Promise.all([this.gateway.intake.stop(), this.receiver.presence.stop()])).catch(
+      () => undefined,
+    )
+    this.gateway.receivedLog.stop()
+
+    // 4. Sign a final checkpoint, now that nothing else is written.
     await this.checkpointSigner.stop()
 
-    // 4. Close the vendor client, the read models, and the store.
-    await this.closeResources()
+    // 5. Close the vendor client, the read models, and the store.
+    await Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()])
   }
 
   /** Stops the background jobs. It also ends event streams and long polls, which would otherwise keep the HTTP server open. */
   private async stopBackgroundWork(): Promise<void> {
     this.shutdownSignal.abort()
     this.erasureSync.stop()
-    this.arrivalLog.stop()
     this.readModelMonitor.stop()
     // Deliveries save their progress when they stop. An unavailable store must not keep the service from exiting.
     const deliveriesStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
     this.feed.stop()
     setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
     await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), deliveriesStopped])
-  }
-
-  private async closeResources(): Promise<void> {
-    await Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()])
   }
 }

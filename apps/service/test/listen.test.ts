@@ -1,15 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import type { AddressInfo } from 'node:net'
 import { setImmediate as nextIteration } from 'node:timers/promises'
-import type { NestFastifyApplication } from '@nestjs/platform-fastify'
 import Fastify from 'fastify'
 import { expect, it } from 'vitest'
 import { listen } from '../src/startup/listen.js'
 
 it.runIf(process.platform === 'linux')('accepts a burst of connections within a few event loop iterations', async () => {
   const fastify = Fastify({ forceCloseConnections: true })
-  const app = { listen: (options: object) => fastify.listen(options), getHttpServer: () => fastify.server }
-  const closeExtraSockets = await listen(app as unknown as NestFastifyApplication, 0, '127.0.0.1')
+  const closeExtraSockets = await listen(fastify, 0, '127.0.0.1')
   const { port } = fastify.server.address() as AddressInfo
   let acceptedCount = 0
   fastify.server.on('connection', () => (acceptedCount += 1))

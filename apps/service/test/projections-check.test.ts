@@ -21,14 +21,11 @@ describe('ProjectionsHealthCheck', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
 
-  it('fails after a projection has been faulted for 10 seconds, and passes once it is running again', async () => {
+  it('reports a faulted projection without failing readiness', async () => {
     let status: ProjectionStatus['status'] = 'Faulted'
     const health = createCheck(async () => [createStatus(status)])
-    expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Faulted' } } })
-    await vi.advanceTimersByTimeAsync(9_000)
-    expect(await health.check()).toMatchObject({ ok: true })
-    await vi.advanceTimersByTimeAsync(2_000)
-    expect(await health.check()).toMatchObject({ ok: false })
+    expect(await health.check()).toMatchObject({ ok: false, detail: { 'room-history': { status: 'Faulted' } } })
+    expect(health.informational).toBe(true)
     status = 'Running'
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
   })

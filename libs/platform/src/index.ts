@@ -31,7 +31,14 @@ export { RouteGuard } from './http/route.guard.js'
 export { validationPipe } from './http/validation.js'
 export { HEALTH_CHECKS, HealthController, type HealthCheck, type HealthResult } from './observability/health.js'
 export { withTimeout } from './observability/with-timeout.js'
-export { registerCounter, registerGauge, registerLabeledGauge, registerHistogram, type GaugeSample } from './observability/instruments.js'
+export {
+  metricsRegistry,
+  registerCounter,
+  registerGauge,
+  registerLabeledGauge,
+  registerHistogram,
+  type GaugeSample,
+} from './observability/instruments.js'
 export * from './logging/index.js'
 export { NestLoggerAdapter } from './observability/nest-logger-adapter.js'
 export { MetricsController } from './observability/metrics.js'

@@ -198,7 +198,7 @@ export interface CallbackEvidence {
   readonly optPlatform?: string
   /** The IP address of the sender, or `import` if the callback was backfilled. */
   readonly receivedFrom: string
-  /** When the callback was originally received. Set only if the callback was replayed from quarantine, or imported with a receipt time. */
+  /** The original time of receipt. Set if the callback waited in the inbox, was replayed from quarantine, or was imported with this time. */
   readonly receivedAt?: string
   readonly bodySha256: string
   /**
@@ -230,6 +230,8 @@ export interface CallbackRequest {
   readonly headers: { readonly [name: string]: string }
   /** The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
   readonly packed?: string
+  /** The names of the targets that accepted the callback while it was in the inbox. */
+  readonly forwardedTo?: readonly string[]
 }
 
 export type Source = 'callback' | 'command' | 'reconciliation'

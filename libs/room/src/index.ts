@@ -59,3 +59,4 @@ export * from './emptied-lives.js'
 export * from './expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'
+export { getForwardingKey } from './forwarding-key.js'

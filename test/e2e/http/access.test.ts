@@ -5,7 +5,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 /** The public routes, each with its reason. All other routes need a credential. */
 const publicRoutes: readonly RegExp[] = [
-  /^\/health\/(live|ready)$/, // used by process supervisors
+  /^\/health\/(live|ready|callbacks)$/, // used by process supervisors
   /^\/metrics$/, // unless METRICS_SCOPE is set
   /^\/docs(\/.*)?$/, // unless DOCS_SCOPE is set
   /^\/openapi\.(json|yaml)$/,

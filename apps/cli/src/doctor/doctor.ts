@@ -4,6 +4,7 @@ import { parseUrlOption } from '../service-client.js'
 import { loadServeSettings, readEnv, readEnvWarnings } from '../settings.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
+import { checkInbox } from './check-inbox.js'
 import { checkRetention } from './check-retention.js'
 import { describeProxy } from './check-proxy.js'
 import { checkReadModels } from './check-read-models.js'
@@ -69,6 +70,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   if (settings.audit.checkpointSink === undefined) {
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
+  yield* checkInbox(settings)
   yield* await checkEventStore(settings)
   yield* await checkReadModels(settings)
   yield* await checkRetention(settings)

@@ -1,12 +1,10 @@
-import { createCallbackImporter, createCallbackReceiver, createImportTracker, type ImportResult } from '#ledger'
-import { OnAirRecorder, OnAirStreamStore } from '#ledger/on-air'
-import { createCallbackReader } from '#live-engine'
+import { createCallbackImporter, createImportTracker, type ImportResult } from '#ledger'
 import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
-import { isPlausibleTime } from '#room'
 import { retryRequest } from '../retry.js'
 import { UserError } from '../run-command.js'
 import type { ServiceClient } from '../service-client.js'
 import { withSandboxDefaults } from '../settings.js'
+import { createLocalReceiver } from '../local-receiver.js'
 import { openLocalLedger } from '../stores.js'
 
 export interface Importer {
@@ -40,18 +38,11 @@ const withoutAccessChecks = (env: Environment): Environment => ({
  */
 export const createLocalImporter = async (env: Environment): Promise<Importer> => {
   const settings = loadSettings(isVendorConfigured(env) ? withoutAccessChecks(env) : withSandboxDefaults(env))
-  const { sdkAppId, adminAccount, callbackKeep: keep, recordOnAir } = settings.live
   const { store, ledger, now } = await openLocalLedger(
     settings,
     'To import through the running service, add --service URL and --key-file FILE.',
   )
-  const read = createCallbackReader({ sdkAppId, adminAccount, keep, recordOnAir, isPlausible: isPlausibleTime })
-  const stamp = { sdkAppId, now }
-  const streams = new OnAirStreamStore(store, ledger, stamp)
-  // `onError` does nothing, because an import has no background work that could fail. All errors are thrown to the caller.
-  const extension = recordOnAir ? new OnAirRecorder({ store, ledger, streams, stamp, onError: () => undefined }) : undefined
-  // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.
-  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, extension, scheduleReconcile: () => undefined })
+  const receiver = createLocalReceiver(settings, { store, ledger, now })
   return {
     // Large batches are faster, because many lines are written in one commit and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },

@@ -12,13 +12,16 @@ import { reportFailure, print } from '../run-command.js'
  * it is loaded by URL instead of with a static import.
  */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
+interface ServeOptions {
+  readonly inboxOnly?: boolean
+}
 interface ServiceProgram {
   loadAndVerifySettings: SettingsValidator
-  run(env: Environment): Promise<{ url: string }>
+  run(env: Environment, options: ServeOptions): Promise<{ url: string }>
 }
 
 /** Runs `room-ledger serve`. If startup fails, it prints one message to standard error and sets the exit code. */
-export const serve = async (): Promise<void> => {
+export const serve = async (options: ServeOptions = {}): Promise<void> => {
   makeOutputNonBlocking()
   let isServiceStarted = false
   let isStopping = false
@@ -32,7 +35,7 @@ export const serve = async (): Promise<void> => {
   process.on('SIGTERM', onSignal).on('SIGINT', onSignal)
 
   try {
-    await start(() => (isServiceStarted = true))
+    await start(options, () => (isServiceStarted = true))
   } catch (error) {
     // Let a pending signal handler run first. A signal that is sent to the process group also stops the sandbox. The error that this causes
     // can reach this process just before the signal does.
@@ -51,7 +54,7 @@ export const serve = async (): Promise<void> => {
  * Starts the service. If no vendor is configured, also starts a sandbox, which the service uses in place of the real vendor. The vendor
  * counts as configured if any `LIVE_*` setting is set, except for the settings that also apply to the sandbox (see `listVendorVariables`).
  */
-const start = async (onServiceStart: () => void): Promise<void> => {
+const start = async (options: ServeOptions, onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
   // Restore file ownership when the process exits, because the service keeps writing files after this function returns.
   process.once('exit', snapshotFileOwnership())
@@ -61,11 +64,14 @@ const start = async (onServiceStart: () => void): Promise<void> => {
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, loadAndVerifySettings)
   onServiceStart()
-  const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
+  const [{ url }] = await Promise.all([run(sandbox?.env ?? env, options), sandbox?.ready])
   if (!sandbox) {
     return
   }
   await sandbox.setServiceUrl(url)
+  if (options.inboxOnly) {
+    return
+  }
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
   print(`${formatBanner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)
 }

@@ -30,21 +30,27 @@ export interface OidcSignIn {
 /** Cookies are encrypted with a key derived from the signing key, because that secret is already shared by all instances. */
 const cookieSecret = ({ privateKey }: SigningKey): Buffer => privateKey.export({ type: 'pkcs8', format: 'der' })
 
+export const buildCredentialResolver = async (
+  { oidc, keysInQuery }: Settings,
+  apiKeys: ApiKeys | undefined,
+  rootLogger: Logger,
+): Promise<CredentialResolver> => {
+  const logger = rootLogger.child({ context: 'auth' })
+  const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience)
+  const failedAuthLimiter = createFailedAuthLimiter({
+    onTooMany: (client) => logger.warn({ client }, 'Too many invalid credentials from one client'),
+  })
+  const onRejected = createThrottledReporter((reason, client, count) =>
+    logger.warn({ reason, client, count }, `Credential rejected: ${reason}`),
+  )
+  return createCredentialResolver(apiKeys, issuer, failedAuthLimiter, { keysInQuery, onRejected })
+}
+
 export const authProviders: Provider[] = [
   {
     provide: CREDENTIAL_RESOLVER,
     inject: [SETTINGS, API_KEYS, LOGGER],
-    useFactory: async ({ oidc, keysInQuery }: Settings, apiKeys: ApiKeys | undefined, rootLogger: Logger): Promise<CredentialResolver> => {
-      const logger = rootLogger.child({ context: 'auth' })
-      const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience)
-      const failedAuthLimiter = createFailedAuthLimiter({
-        onTooMany: (client) => logger.warn({ client }, 'Too many invalid credentials from one client'),
-      })
-      const onRejected = createThrottledReporter((reason, client, count) =>
-        logger.warn({ reason, client, count }, `Credential rejected: ${reason}`),
-      )
-      return createCredentialResolver(apiKeys, issuer, failedAuthLimiter, { keysInQuery, onRejected })
-    },
+    useFactory: buildCredentialResolver,
   },
   {
     provide: SESSION_MANAGER,

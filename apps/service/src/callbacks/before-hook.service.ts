@@ -1,20 +1,26 @@
+import { randomUUID } from 'node:crypto'
+import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:timers/promises'
 import type { BeforeHookRelay, HookResponse, ForwardedCallback } from '#feed/deliveries'
-import type { BeforeHookRecorder } from '#ledger'
+import type { CallbackIntake } from '#ledger/inbox'
 import { callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
-import { Problem, type ProblemOptions } from '#platform'
+import { Problem, type Logger, type ProblemOptions } from '#platform'
+import { markErrorAsSensitive } from '#store'
 import { acknowledgment, invalidCallbackProblem } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
 
-/** How long to wait for pending writes. Shutdown must finish within 10 s, and draining requests can take 7 s. */
-const flushTimeoutMs = 2_000
+/** How long shutdown waits for pending writes. They take longer only if the store hangs and the inbox cannot help. */
+const closeTimeoutMs = 2_000
+/** Response bodies longer than this are truncated, so that the event always fits in a single append. */
+const maxResponseLength = 64 * 1024
 
 const approval: HookResponse = { ...acknowledgment, body: Buffer.from(acknowledgment.body) }
 
-const relayProblems: Readonly<Record<'unreachable' | 'timeout', ProblemOptions>> = {
+const relayProblems: Readonly<Record<'unreachable' | 'timeout' | 'disconnected', ProblemOptions>> = {
   unreachable: {
     type: 'forward-target-unreachable',
     detail: 'The first target in LIVE_CALLBACK_FORWARD_URL is unreachable or sent an invalid response. The hook is not retried.',
   },
+  disconnected: { type: 'request-timeout', detail: 'The sender disconnected, so the hook was not forwarded.' },
   timeout: {
     type: 'forward-target-timeout',
     detail: 'The first target in LIVE_CALLBACK_FORWARD_URL did not respond within 1.9 s. The hook is not retried.',
@@ -27,6 +33,7 @@ export interface BeforeHookRequest {
   /** The query, headers, and body exactly as the vendor sent them. */
   readonly original: ForwardedCallback
   readonly requestId: string
+  readonly isDisconnected: () => boolean
 }
 
 export interface BeforeHookOutcome {
@@ -38,12 +45,14 @@ export interface BeforeHookOutcome {
 /** Handles before-hooks: callbacks in which the vendor asks whether to allow an action. It responds even if the event store is down. */
 export class BeforeHookService {
   private readonly inFlight = new Set<Promise<unknown>>()
+  private readonly writes = new Set<Promise<void>>()
 
   constructor(
     private readonly read: CallbackReader,
     private readonly relay: Pick<BeforeHookRelay, 'send' | 'close'>,
-    private readonly recorder: Pick<BeforeHookRecorder, 'record' | 'flush' | 'close'>,
+    private readonly intake: Pick<CallbackIntake, 'accept'>,
     private readonly now: () => string,
+    private readonly logger: Logger,
   ) {}
 
   /**
@@ -56,35 +65,52 @@ export class BeforeHookService {
     return outcome
   }
 
-  /**
-   * Waits until the callbacks received so far are stored.
-   * @throws StoreUnavailableError
-   */
+  /** Waits until the hooks received so far are in the store or the inbox. */
   async flush(): Promise<void> {
     await Promise.allSettled(this.inFlight)
-    await this.recorder.flush(flushTimeoutMs)
+    await Promise.all(this.writes)
   }
 
   /** Waits until all in-flight callbacks are handled and stored. Call it after closing the HTTP server and before closing the store. */
   async close(): Promise<void> {
     await Promise.allSettled(this.inFlight)
-    await Promise.all([this.relay.close(), this.recorder.close(flushTimeoutMs)])
+    await Promise.all([this.relay.close(), Promise.race([this.flush(), delay(closeTimeoutMs, undefined, { ref: false })])])
   }
 
-  private async relayAndRecord({ callback, original, requestId }: BeforeHookRequest): Promise<BeforeHookOutcome> {
+  private async relayAndRecord({ callback, original, requestId, isDisconnected }: BeforeHookRequest): Promise<BeforeHookOutcome> {
     const receivedAt = this.now()
     const hook: ParsedCallback = this.read({ ...callback, receivedAt }, receivedAt)
     if (hook.kind === 'refused') {
       throw invalidCallbackProblem(hook.why)
     }
 
-    const relayed = (await this.relay.send(original)) ?? approval
+    // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it. A close that came with the request
+    // is noticed only when the event loop polls again.
+    await yieldToEventLoop()
+    await yieldToEventLoop()
+    const relayed = isDisconnected() ? 'disconnected' : ((await this.relay.send(original)) ?? approval)
     const response = typeof relayed === 'string' ? toResponse(new Problem(relayProblems[relayed]), requestId) : relayed
     if (hook.kind !== 'kept' && hook.kind !== 'unrecognised') {
       return { result: 'ignored', response }
     }
-    this.recorder.record(hook, { status: response.status, body: await decodeBody(response) })
+    const write = this.store({ ...callback, receivedAt }, response).finally(() => this.writes.delete(write))
+    this.writes.add(write)
     return { result: hook.kind === 'kept' ? 'kept' : 'quarantined', response }
+  }
+
+  /** Stores the hook as a new event, even if an identical hook is already stored. */
+  private async store(callback: RawCallback, hookResponse: HookResponse): Promise<void> {
+    // Let the response go out first.
+    await yieldToEventLoop()
+    const response = { status: hookResponse.status, body: (await decodeBody(hookResponse)).slice(0, maxResponseLength).toWellFormed() }
+    try {
+      await this.intake.accept({ ...callback, response, occurrence: randomUUID(), isNew: true })
+    } catch (error) {
+      this.logger.error(
+        { err: markErrorAsSensitive(error) },
+        'A before-hook was handled, but neither the store nor the inbox could take it',
+      )
+    }
   }
 }
 

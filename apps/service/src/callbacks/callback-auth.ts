@@ -1,11 +1,10 @@
-import { createParamDecorator, Inject, Injectable, type ExecutionContext } from '@nestjs/common'
+import { createParamDecorator, type ExecutionContext } from '@nestjs/common'
 import type { FastifyInstance, FastifyReply, FastifyRequest, onErrorHookHandler, onRequestHookHandler } from 'fastify'
 import { ConcurrencyLimiter, type ConcurrencySlot } from '#async'
 import { callbackPath, type VerifiedSender } from '#live-engine'
 import {
   maxBodyBytes,
   createFailedAuthLimiter,
-  LOGGER,
   logAtDebugLevel,
   RouteFlags,
   Problem,
@@ -16,8 +15,7 @@ import {
   type Settings,
 } from '#platform'
 import { isBeforeHookCommand } from '#room'
-import { SETTINGS } from '../infrastructure/tokens.js'
-import { CallbackMonitor } from './callback-monitor.js'
+import type { CallbackMonitor } from './callback-monitor.js'
 import { readQueryAndHeaders, type QueryAndHeaders } from './original-request.js'
 import { createSenderVerifier, type SenderVerifier } from './verify-sender.js'
 
@@ -39,14 +37,20 @@ export interface IncomingCallback {
   readonly rawBody: Buffer
   readonly contentEncoding: string | undefined
   readonly readQueryAndHeaders: () => QueryAndHeaders
+  readonly isDisconnected: () => boolean
 }
 
+export const callbackRouteSettings = { access: 'public', rawBody: true, unbounded: true } as const
+
 /** Marks a route as the vendor's webhook endpoint. The route needs no API key, receives the raw body, and has its own concurrency limit. */
-export const CallbackRoute = (): ClassDecorator => RouteFlags({ access: 'public', rawBody: true, unbounded: true })
+export const CallbackRoute = (): ClassDecorator => RouteFlags(callbackRouteSettings)
 
 /** A parameter decorator that injects the verified callback (`IncomingCallback`) into a route handler. */
-export const VerifiedCallback = createParamDecorator((_: unknown, context: ExecutionContext): IncomingCallback => {
-  const request = context.switchToHttp().getRequest<FastifyRequest>()
+export const VerifiedCallback = createParamDecorator((_: unknown, context: ExecutionContext): IncomingCallback =>
+  readVerifiedCallback(context.switchToHttp().getRequest<FastifyRequest>()),
+)
+
+export const readVerifiedCallback = (request: FastifyRequest): IncomingCallback => {
   if (!request.verifiedCallback) {
     throw new Error(`@VerifiedCallback() works only on routes under ${callbackPath}.`)
   }
@@ -59,8 +63,9 @@ export const VerifiedCallback = createParamDecorator((_: unknown, context: Execu
     rawBody: Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
     contentEncoding: request.headers['content-encoding'],
     readQueryAndHeaders: () => readQueryAndHeaders(request.raw),
+    isDisconnected: () => !request.socket.writable,
   }
-})
+}
 
 const mebibyte = 1024 * 1024
 
@@ -68,13 +73,12 @@ const mebibyte = 1024 * 1024
  * Verifies the sender of a callback, and applies the in-flight limit, before the body is read. It uses a Fastify hook because Nest
  * guards run only after the body has been read, which would let anyone make the service buffer 256 KiB per connection.
  */
-@Injectable()
 export class CallbackAuth {
   /**
-   * Limits concurrent callbacks to about the number that the store can write in half a second. Without a limit, the queue would keep
-   * growing while callbacks arrive faster than they can be written. Eventually, every callback would time out.
+   * With an inbox, no callback waits long, so the limit only bounds memory, and has room for the burst that a proxy releases after a
+   * restart. Without one, it is about what the store can write in half a second, because in a longer queue every callback would time out.
    */
-  private readonly callbackLimiter = new ConcurrencyLimiter({ maxTotal: 500, maxWeight: 32 * mebibyte })
+  private readonly callbackLimiter: ConcurrencyLimiter
   /**
    * Callbacks that ask for permission to perform an action (before-hooks) have their own limit. Otherwise, they could be blocked by
    * ordinary callbacks that are waiting for a slow store.
@@ -85,10 +89,14 @@ export class CallbackAuth {
   private readonly verifySender: SenderVerifier
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
-    @Inject(LOGGER) logger: Logger,
+    settings: Settings,
+    logger: Logger,
     private readonly monitor: CallbackMonitor,
   ) {
+    this.callbackLimiter = new ConcurrencyLimiter({
+      maxTotal: settings.live.callbackInboxBytes > 0 ? 4_000 : 500,
+      maxWeight: 32 * mebibyte,
+    })
     this.verifySender = createSenderVerifier(settings.live)
     this.failedAttempts = createFailedAuthLimiter({
       onTooMany: (client) => logger.warn({ context: 'callbacks', client }, 'Too many callbacks with an invalid signature from one client'),

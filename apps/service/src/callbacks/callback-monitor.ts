@@ -1,16 +1,16 @@
-import { Inject, Injectable } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
+import type { Inbox } from '#ledger/inbox'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
-import { registerCounter, registerHistogram, LOGGER, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
-import { Clock } from '../infrastructure/clock.js'
-import { SETTINGS } from '../infrastructure/tokens.js'
-import { ReceivedCallbackLog } from './arrival-log.js'
+import { registerCounter, registerHistogram, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
+import type { Clock } from '../infrastructure/clock.js'
+import type { ReceivedCallbackLog } from './received-callback-log.js'
 
 /**
- * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, and these three:
+ * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, and these four:
+ * - `inbox`: the callback went to the inbox, and is recorded later.
  * - `test`: the CLI sent the callback.
  * - `refused`: the callback was not authenticated, was too large, or was not JSON.
- * - `failed`: the in-flight limit was reached, or the store was unavailable. The callback may not have been recorded.
+ * - `failed`: the in-flight limit was reached, or neither the store nor the inbox took the callback.
  */
 const callbacksTotal = registerCounter('live_callbacks_total', 'Callbacks received, by result', ['result'])
 // Prometheus sees a counter's first increment only if it has scraped the zero before.
@@ -49,7 +49,6 @@ const maxRejections = 100
 const maxCommandLength = 100
 
 /** Tracks the callbacks that this instance has received since it started, so that an operator can see whether callbacks arrive. */
-@Injectable()
 export class CallbackMonitor {
   private readonly startedAt = new Date().toISOString()
   private readonly neverReceived: Set<string>
@@ -58,10 +57,11 @@ export class CallbackMonitor {
   private last: ReceivedCallback | null = null
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
-    @Inject(LOGGER) logger: Logger,
+    private readonly settings: Settings,
+    logger: Logger,
     private readonly arrivals: ReceivedCallbackLog,
     private readonly clock: Clock,
+    private readonly inbox: Inbox,
   ) {
     this.neverReceived = new Set(listRequiredCommands(settings.live))
     this.logRejection = createThrottledReporter((reason, sender, count) =>
@@ -114,6 +114,7 @@ export class CallbackMonitor {
       results: Object.fromEntries(values.filter(({ value }) => value > 0).map(({ labels, value }) => [String(labels.result), value])),
       neverReceived: [...this.neverReceived],
       refusals: this.rejections.toReversed(),
+      inbox: this.inbox.backlog,
       ...this.arrivals.report(),
     }
   }

@@ -13,3 +13,6 @@ export const acknowledgment = {
 
 export const invalidCallbackProblem = (reason: string): Problem =>
   new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${reason}.` })
+
+export const callbacksUnavailableProblem = (inboxProblem: string, type: 'store-unavailable' | 'not-ready'): Problem =>
+  new Problem({ type, detail: `The store is unavailable, and ${inboxProblem}. It is safe to retry.` })

@@ -10,6 +10,8 @@ export interface UnreportedChanges {
   readonly lastFoundAt: string | null
   /** True if an unreported change was found in the last hour, or if no callback has arrived since the last such change was found. */
   readonly callbacksMissing: boolean
+  /** True while the store is not open. The other fields then say nothing. */
+  readonly isUnknown?: boolean
 }
 
 const hourMs = 3_600_000

@@ -9,3 +9,6 @@ export const CALLBACK_IMPORTER = Symbol('CALLBACK_IMPORTER')
 
 /** `Quarantine`: stores the callbacks that could not be converted to room events. */
 export const QUARANTINE = Symbol('QUARANTINE')
+
+/** Tells whether a callback import is running. Background reconciliation waits until the import has finished. */
+export const IMPORT_TRACKER = Symbol('IMPORT_TRACKER')

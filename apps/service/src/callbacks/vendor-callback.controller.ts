@@ -8,7 +8,7 @@ import { CallbackErrorFilter } from './callback-error.filter.js'
 import { RecordCallbackCommand } from './record-callback.handler.js'
 
 /**
- * The webhook that Tencent Live calls: `POST /callbacks/live`. It responds only after the resulting event is on disk.
+ * The webhook that Tencent Live calls: `POST /callbacks/live`. It responds only after the callback is in the store or the inbox.
  * `CallbackAuth` has verified the sender before the body was read. The OpenAPI description is in `generate/vendor-callback.ts`.
  */
 @ApiExcludeController()

@@ -1,5 +1,4 @@
 import { Module } from '@nestjs/common'
-import { BeforeHookRelay } from '#feed/deliveries'
 import { FeedModule } from '../feed/feed.module.js'
 import { DeleteWebhookHandler } from './commands/delete-webhook.handler.js'
 import { PauseWebhookHandler } from './commands/pause-webhook.handler.js'
@@ -53,14 +52,6 @@ const queryHandlers = [GetWebhookHandler, ListForwardingTargetsHandler, ListWebh
     ...commandHandlers,
     ...queryHandlers,
   ],
-  exports: [
-    FORWARDING,
-    BeforeHookRelay,
-    WebhookRegistry,
-    DeliveriesService,
-    DeliveryStatusService,
-    WebhooksHealthCheck,
-    ForwardingHealthCheck,
-  ],
+  exports: [FORWARDING, WebhookRegistry, DeliveriesService, DeliveryStatusService, WebhooksHealthCheck, ForwardingHealthCheck],
 })
 export class DeliveriesModule {}

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto'
 import type { Provider } from '@nestjs/common'
 import { createConsumerStore, type ConsumerStore, type Feed } from '#feed'
 import {
-  BeforeHookRelay,
   createCallbackForwarder,
   createDeliveryClient,
   createWebhookDispatcher,
   forwardingStreamNames,
   webhookStreamNames,
   type CallbackForwarder,
+  type InboxForwarder,
 } from '#feed/deliveries'
 import { callbackStreams } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
@@ -19,6 +19,7 @@ import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { recordForwardingAttempt, recordWebhookAttempt } from './deliveries.metrics.js'
 import {
   FORWARDING,
+  INBOX_FORWARDERS,
   INSTANCE_ID,
   WEBHOOK_CONSUMERS,
   WEBHOOK_HTTP_CLIENT,
@@ -28,11 +29,6 @@ import {
 } from './tokens.js'
 
 export const deliveriesProviders: Provider[] = [
-  {
-    provide: BeforeHookRelay,
-    inject: [SETTINGS],
-    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, recordForwardingAttempt, settings.proxy),
-  },
   {
     provide: INSTANCE_ID,
     inject: [SETTINGS],
@@ -73,7 +69,7 @@ export const deliveriesProviders: Provider[] = [
   },
   {
     provide: FORWARDING,
-    inject: [SETTINGS, EVENT_STORE, FEED, Clock, INSTANCE_ID, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, FEED, Clock, INSTANCE_ID, LOGGER, INBOX_FORWARDERS],
     useFactory: (
       settings: Settings,
       store: EventStore,
@@ -81,12 +77,14 @@ export const deliveriesProviders: Provider[] = [
       clock: Clock,
       instanceId: string | undefined,
       logger: Logger,
+      inboxForwarders: readonly InboxForwarder[],
     ): CallbackForwarder => {
       return createCallbackForwarder({
         store,
         consumers: createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: forwardingStreamNames }),
         prefixes: callbackStreams,
         since: feed.locateTime,
+        inboxForwarders,
         urls: settings.live.callbackForwardUrls,
         proxy: settings.proxy,
         instanceId,

@@ -16,3 +16,6 @@ export type WebhookHttpClient = ReturnType<typeof createDeliveryClient>
 
 /** A string that identifies this instance among those that share a store. Undefined with SQLite, where only one process can deliver. */
 export const INSTANCE_ID = Symbol('INSTANCE_ID')
+
+/** `InboxForwarder[]`: one for each URL in `LIVE_CALLBACK_FORWARD_URL`. */
+export const INBOX_FORWARDERS = Symbol('INBOX_FORWARDERS')

@@ -6,7 +6,7 @@ import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
 import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
-import { ReceivedCallbackLog } from '../callbacks/arrival-log.js'
+import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
 const pollIntervalMs = 1_000

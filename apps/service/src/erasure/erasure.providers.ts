@@ -1,13 +1,14 @@
 import type { Provider } from '@nestjs/common'
 import type { Feed } from '#feed'
 import type { RoomIndex } from '#index'
-import { createAccountErasureService, createRetentionService } from '#ledger'
+import { createAccountErasureService, createRetentionService, type CallbackReceiver } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { markErrorAsSensitive, type EventStore } from '#store'
-import { BeforeHookService } from '../callbacks/before-hook.service.js'
+import { CallbackGateway } from '../callbacks/callback-gateway.js'
+import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
-import { ReceivedCallbackLog } from '../callbacks/arrival-log.js'
+import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -24,7 +25,8 @@ export const erasureProviders: Provider[] = [
       ErasureSync,
       ReceivedCallbackLog,
       DeliveriesService,
-      BeforeHookService,
+      CallbackGateway,
+      CALLBACK_RECEIVER,
       Clock,
       ShutdownSignal,
       LOGGER,
@@ -36,7 +38,8 @@ export const erasureProviders: Provider[] = [
       erasureSync: ErasureSync,
       receivedCallbacks: ReceivedCallbackLog,
       deliveries: DeliveriesService,
-      beforeHooks: BeforeHookService,
+      gateway: CallbackGateway,
+      receiver: CallbackReceiver,
       clock: Clock,
       shutdown: ShutdownSignal,
       logger: Logger,
@@ -48,9 +51,12 @@ export const erasureProviders: Provider[] = [
         loadCursorEncoder: feed.getCursorEncoder,
         derivedFiles: erasureSync.readModelsToRewrite,
         withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
-        flushQueuedEvents: () => beforeHooks.flush(),
+        flushQueuedEvents: () => gateway.flush(),
         onRewritten: () => receivedCallbacks.forgetRooms(),
-        onErased: (account, mentions) => eraseFromSandbox(settings, account, mentions, logger),
+        onErased: (account, mentions) => {
+          receiver.presence.forgetAccount(account)
+          return eraseFromSandbox(settings, account, mentions, logger)
+        },
         shutdownSignal: shutdown.signal,
         logger: logger.child({ context: 'erasure' }),
       }),

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { listManualErasureSteps } from '#feed/deliveries'
 import { describeKeptMentions, type AccountErasureService, type RecordedErasure, type RetentionService } from '#ledger'
+import { describeInboxRemainder, Inbox } from '#ledger/inbox'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { WebhookRegistry } from '../deliveries/webhook-registry.service.js'
@@ -20,6 +21,7 @@ export class ErasureService {
     private readonly deliveries: DeliveriesService,
     private readonly consumers: ConsumerService,
     private readonly webhooks: WebhookRegistry,
+    private readonly inbox: Inbox,
   ) {}
 
   /** Applies erasures made by other instances, and completes any erasure or retention run that was interrupted by a crash. */
@@ -39,9 +41,10 @@ export class ErasureService {
   }
 
   /** Describes what an operator must still do after an erasure, one sentence per step. */
-  remainingSteps(): Promise<readonly string[]> {
+  async remainingSteps(isDryRun = false): Promise<readonly string[]> {
     const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
-    return listManualErasureSteps({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+    const steps = await listManualErasureSteps({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+    return [...steps, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]
   }
 
   /** Reloads the list of erasures. Deliveries are paused during the reload, so that they discard any events read before the erasure. */

@@ -9,6 +9,7 @@ import { ForwardingHealthCheck, WebhooksHealthCheck } from '../deliveries/delive
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { DriftHealthCheck } from '../reconciliation/drift.health.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
+import { CallbackHealthController } from './callback-health.controller.js'
 import { ProjectionWatchdog } from './projection-watchdog.js'
 import { ProjectionsHealthCheck } from './projections.health.js'
 import { ReadModelMonitor } from './read-model-monitor.js'
@@ -39,10 +40,10 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
   useFactory: (...checks: HealthCheck[]) => checks.filter((check) => !(check instanceof ForwardingHealthCheck) || check.isEnabled),
 }
 
-/** Serves `/health/live`, `/health/ready`, and `/metrics`. Feature modules provide their own checks and declare their own metrics. */
+/** Serves `/health/live`, `/health/ready`, `/health/callbacks`, and `/metrics`. Feature modules provide their own checks and metrics. */
 @Module({
   imports: [TerminusModule.forRoot({ logger: false }), AuditModule, CallbacksModule, DeliveriesModule, ReconciliationModule],
-  controllers: [HealthController, MetricsController],
+  controllers: [HealthController, CallbackHealthController, MetricsController],
   providers: [
     healthChecksProvider,
     StoreHealthCheck,

@@ -8,20 +8,16 @@ import { singleFlight } from '../common/single-flight.js'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const statusTimeoutMs = 2_000
-/** How long a projection may be down before the check fails. This gives `ProjectionWatchdog` time to restart it. */
-const gracePeriodMs = 10_000
 
 /**
- * Fails once a projection has been faulted or stopped for 10 s. All instances share the same projections, so without the delay, a brief
- * fault would mark every instance as unready. The check still passes in two cases:
- * - The projection status is unavailable, for example during a leader election. `StoreHealthCheck` covers that case.
- * - The fault was caused by a single room's output stream. One room must not take every instance out of service.
+ * Reports the state of the projections. It never fails readiness: all instances share the projections, and each can compute histories and
+ * owner trails without them.
  */
 @Injectable()
 export class ProjectionsHealthCheck implements HealthCheck {
   readonly name = 'projections'
+  readonly informational = true
   private readonly loadStatuses = singleFlight(() => this.projections.status())
-  private downSince: number | undefined
 
   constructor(@Inject(PROJECTIONS) private readonly projections: Projections) {}
 
@@ -31,14 +27,12 @@ export class ProjectionsHealthCheck implements HealthCheck {
       return { ok: true, detail: { state: 'unknown', reason: 'the store is not responding' } }
     }
     const isDown = statuses.some((projection) => projection.status !== 'Running' && findFaultedOutputStream(projection) === undefined)
-    this.downSince = isDown ? (this.downSince ?? performance.now()) : undefined
-    const isDownTooLong = this.downSince !== undefined && performance.now() - this.downSince > gracePeriodMs
     const entries = statuses.map(({ name, status, stateReason, ...progress }) => [
       name,
       { status, stateReason, caughtUp: progress.caughtUp, lag: calculateLag(progress), position: String(progress.position) },
     ])
     const isFaulted = statuses.some(({ status }) => status === 'Faulted')
-    return { ok: !isDownTooLong, detail: { ...Object.fromEntries(entries), ...(isFaulted && { state: 'stuck' }) } }
+    return { ok: !isDown, detail: { ...Object.fromEntries(entries), ...(isFaulted && { state: 'stuck' }) } }
   }
 
   /** Returns undefined if the store is unavailable or does not respond in time. */

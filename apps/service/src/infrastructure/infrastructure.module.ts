@@ -28,6 +28,7 @@ export interface InfrastructureOptions {
   readonly logger: Logger
   readonly apiKeys: ApiKeys | undefined
   readonly resources: Resources
+  readonly clock: Clock
 }
 
 const sharedProviders: Provider[] = [
@@ -60,7 +61,6 @@ const sharedProviders: Provider[] = [
   { provide: ROOM_MUTEX, useClass: KeyedMutex },
   liveEngineProvider,
   roomLedgerProvider,
-  Clock,
   PublicUrl,
   ReadConsistencyService,
   ShutdownSignal,
@@ -69,12 +69,13 @@ const sharedProviders: Provider[] = [
 /** Provides the settings, the store, the vendor client, and the other services that every feature module may inject. */
 @Module({})
 export class InfrastructureModule {
-  static forRoot({ settings, logger, apiKeys, resources }: InfrastructureOptions): DynamicModule {
+  static forRoot({ settings, logger, apiKeys, resources, clock }: InfrastructureOptions): DynamicModule {
     const providers: Provider[] = [
       { provide: SETTINGS, useValue: settings },
       { provide: LOGGER, useValue: logger },
       { provide: API_KEYS, useValue: apiKeys },
       { provide: RESOURCES, useValue: resources },
+      { provide: Clock, useValue: clock },
       ...sharedProviders,
     ]
     return { module: InfrastructureModule, global: true, providers, exports: providers }

@@ -36,11 +36,3 @@ export const TRACING = Symbol('TRACING')
 
 /** `Resources`: the store and the files that are opened before Nest starts. Only `LifecycleService` should inject this. */
 export const RESOURCES = Symbol('RESOURCES')
-
-// A feature module may provide the following tokens. Inject them as optional, because the service works without them.
-
-/** `CallbackExtension`: records additional events for callbacks. */
-export const CALLBACK_EXTENSION = Symbol('CALLBACK_EXTENSION')
-
-/** `SeatCheck`: reconciles a room's seats. */
-export const SEAT_CHECK = Symbol('SEAT_CHECK')

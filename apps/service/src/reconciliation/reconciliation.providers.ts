@@ -1,20 +1,26 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
-import { createImportTracker, createReconciler, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
+import { createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
+import { Inbox } from '#ledger/inbox'
+import { SeatReconciler } from '#ledger/on-air'
 import { maxQueueMs, type LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
+import { CALLBACK_RECEIVER, IMPORT_TRACKER } from '../callbacks/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
-import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
+import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
 import { recordDriftCheck } from './drift.metrics.js'
-import { IMPORT_TRACKER, RECONCILER } from './tokens.js'
+import { RECONCILER, SEAT_CHECK } from './tokens.js'
 
 export const reconciliationProviders: Provider[] = [
   {
-    provide: IMPORT_TRACKER,
-    inject: [EVENT_STORE, Clock],
-    useFactory: (store: EventStore, clock: Clock) => createImportTracker(store, clock.now),
+    provide: SEAT_CHECK,
+    inject: [SETTINGS, CALLBACK_RECEIVER, LIVE_ENGINE, Clock],
+    useFactory: (settings: Settings, { onAirStreams, presence }: CallbackReceiver, live: LiveEngineClient, { now }: Clock) =>
+      settings.live.recordOnAir
+        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, now })
+        : undefined,
   },
   {
     provide: RECONCILER,
@@ -28,7 +34,9 @@ export const reconciliationProviders: Provider[] = [
       IMPORT_TRACKER,
       Clock,
       LOGGER,
-      { token: SEAT_CHECK, optional: true },
+      SEAT_CHECK,
+      CALLBACK_RECEIVER,
+      Inbox,
     ],
     useFactory: (
       settings: Settings,
@@ -41,8 +49,10 @@ export const reconciliationProviders: Provider[] = [
       clock: Clock,
       logger: Logger,
       seatCheck: SeatCheck | undefined,
-    ) =>
-      createReconciler({
+      receiver: CallbackReceiver,
+      inbox: Inbox,
+    ) => {
+      const reconciler = createReconciler({
         store,
         ledger,
         roomIndex,
@@ -50,6 +60,7 @@ export const reconciliationProviders: Provider[] = [
         live,
         now: clock.now,
         isImporting: importMark.isImporting,
+        hasBacklog: () => inbox.hasBacklog,
         confirmationTimeoutMs: settings.confirmationTimeoutMs,
         // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
@@ -57,6 +68,9 @@ export const reconciliationProviders: Provider[] = [
         onCheck: recordDriftCheck,
         seatCheck,
         logger: logger.child({ context: 'reconciliation' }),
-      }),
+      })
+      receiver.onUncertainRoom(reconciler.scheduleReconcile)
+      return reconciler
+    },
   },
 ]

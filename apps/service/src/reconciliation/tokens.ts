@@ -1,5 +1,5 @@
 /** Resolves operations that no callback has confirmed, and periodically compares active rooms with the vendor's state. */
 export const RECONCILER = Symbol('RECONCILER')
 
-/** Tells whether a callback import is running. Background reconciliation waits until the import has finished. */
-export const IMPORT_TRACKER = Symbol('IMPORT_TRACKER')
+/** `SeatCheck`: reconciles a room's seats. Undefined unless `LIVE_RECORD_ON_AIR` is enabled. */
+export const SEAT_CHECK = Symbol('SEAT_CHECK')

@@ -5,17 +5,13 @@ import {
   getBasePath,
   registerRequestChecks,
   createAuthenticator,
-  createConnectionManager,
   createRequestLimiter,
-  fastifyOptions,
   guardRoutes,
-  isIpInRanges,
   useAbsoluteLocationHeaders,
   NestLoggerAdapter,
   observeRequests,
   registerStrictJson,
   serveOpenApi,
-  type ConnectionManager,
   type CredentialResolver,
   type SessionManager,
   type Settings,
@@ -37,19 +33,22 @@ import { TRACING } from '../infrastructure/tokens.js'
 import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { LifecycleService, type HttpServer } from '../lifecycle.service.js'
 import { corsOptions } from './cors.js'
-import { listen } from './listen.js'
+import { buildServerOptions } from './server-options.js'
+import type { ServicePort } from './service-port.js'
 
 export interface App {
   readonly lifecycle: LifecycleService
   readonly http: HttpServer
 }
 
-/** Creates the Nest application on Fastify and installs the hooks that run before the controllers. It does not listen yet. */
-export const createApp = async (options: InfrastructureOptions): Promise<App> => {
+/** Creates the Nest application on Fastify and installs the hooks that run before the controllers. It serves nothing yet. */
+export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, port: ServicePort): Promise<App> => {
   const { settings, logger } = options
   const basePath = getBasePath(settings.publicUrl)
-  const connections = createConnectionManager()
-  const app = await NestFactory.create<NestFastifyApplication>(AppModule.forRoot(options), createAdapter(settings, connections), {
+  const module = AppModule.forRoot({ ...options, clock: port.gateway.clock, gateway: port.gateway })
+  // The service has no Nest middleware.
+  const adapter = new FastifyAdapter({ ...buildServerOptions(settings), skipMiddie: true })
+  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, {
     logger: new NestLoggerAdapter(logger),
     // Nest's body parser is disabled, because `registerStrictJson` installs our own.
     bodyParser: false,
@@ -71,33 +70,21 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   }
   serveOpenApi(app, () => ({ ...JSON.parse(readApiDocument('openapi.json')), servers: [{ url: app.get(PublicUrl).value }] }))
 
-  let closeExtraListeners: (() => Promise<void>) | undefined
   const http: HttpServer = {
     listen: async () => {
       await app.init()
       await fastify.register(createConsolePlugin(consoleDirectory, basePath))
-      closeExtraListeners = await listen(app, settings.port, settings.host)
-      return app.getUrl()
+      await fastify.ready()
+      port.attachApplication((request, response) => fastify.routing(request, response))
+      return port.listen()
     },
-    close: async (timeoutMs) => {
-      const finishClosing = connections.close(timeoutMs)
-      await Promise.all([app.close(), closeExtraListeners?.()]).finally(finishClosing)
+    closeApi: async (timeoutMs) => {
+      await Promise.all([port.detachApplication(timeoutMs), app.close()])
     },
+    close: port.close,
   }
   return { lifecycle: app.get(LifecycleService), http }
 }
-
-const createAdapter = ({ trustedProxies }: Settings, connections: ConnectionManager): FastifyAdapter =>
-  new FastifyAdapter({
-    ...fastifyOptions,
-    serverFactory: connections.serverFactory,
-    // The vendor does not limit the length of account IDs, so path parameters are limited only by the maximum header size.
-    routerOptions: { maxParamLength: fastifyOptions.http.maxHeaderSize },
-    forceCloseConnections: 'idle',
-    // The service has no Nest middleware.
-    skipMiddie: true,
-    trustProxy: trustedProxies ? (ip: string) => isIpInRanges(trustedProxies, ip) : false,
-  })
 
 /** Authentication uses Fastify hooks instead of Nest guards, so that a request is rejected before its body is read. */
 const installAuthentication = (app: NestFastifyApplication, settings: Settings): void => {

@@ -1,6 +1,6 @@
-import type { NestFastifyApplication } from '@nestjs/platform-fastify'
+import type { FastifyInstance } from 'fastify'
 import { once } from 'node:events'
-import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
+import { createServer, type AddressInfo, type ListenOptions } from 'node:net'
 import { assertFreePort, probeListenAddress } from '#platform/settings'
 
 /** The maximum number of pending connections per socket. When the queue is full, clients wait for seconds or are refused. */
@@ -17,7 +17,7 @@ const socketCount = 64
  * @returns A function that closes the extra sockets and waits for their connections to end. `app.close()` closes the main socket.
  * @throws If the port is in use or the process lacks permission to bind to it.
  */
-export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
+export const listen = async (app: FastifyInstance, port: number, host: string): Promise<() => Promise<void>> => {
   // Check the port first. With `reusePort`, listening would succeed even if another program is using the port with `reusePort` too.
   await assertFreePort('PORT', host, port)
   const reusePort = (await probeListenAddress({ host, port: 0, reusePort: true })) === undefined
@@ -27,7 +27,7 @@ export const listen = async (app: NestFastifyApplication, port: number, host: st
     return async () => undefined
   }
 
-  const httpServer = app.getHttpServer() as Server
+  const httpServer = app.server
   const boundPort = (httpServer.address() as AddressInfo).port
   const extraSockets = Array.from({ length: socketCount - 1 }, () =>
     // These options match those of Node's HTTP server.

@@ -1,6 +1,6 @@
 import { makeOutputNonBlocking, escapeControlCharacters, getStartupExitCode, type Environment } from '#platform/settings'
 import { loadAndVerifySettings } from './verify-settings.js'
-import type { RunningService } from './start.js'
+import type { RunningService, StartOptions } from './start.js'
 
 export { loadAndVerifySettings } from './verify-settings.js'
 
@@ -12,13 +12,13 @@ const fail = (error: unknown): never => {
 }
 
 /** Runs the service as a process. Handles signals and exit codes, and prints a single message if startup fails. */
-export const run = async (env: Environment): Promise<RunningService> => {
+export const run = async (env: Environment, options: StartOptions = {}): Promise<RunningService> => {
   makeOutputNonBlocking()
-  let service: RunningService | undefined
+  let stopService: (() => Promise<void>) | undefined
   let isStopping = false
   const stop = (): void => {
-    // During startup, exit immediately. This is safe because no request has been accepted yet and the data files are crash-safe.
-    if (!service) {
+    // Until the port opens, exit immediately. This is safe because no request has been accepted yet and the data files are crash-safe.
+    if (!stopService) {
       process.exit(0)
     }
     if (isStopping) {
@@ -27,19 +27,22 @@ export const run = async (env: Environment): Promise<RunningService> => {
     isStopping = true
     // Shutdown is documented to take at most ten seconds, so force an exit before then.
     setTimeout(() => process.exit(1), shutdownTimeoutMs).unref()
-    void service.stop().then(() => process.exit(0), fail)
+    void stopService().then(() => process.exit(0), fail)
   }
   // Register the signal handlers first, because the service can respond to requests, and be told to stop, before `start` returns.
   process.on('SIGTERM', stop).on('SIGINT', stop)
-  const started = start(env).catch(fail)
+  const started = start(env, { ...options, onAcceptingCallbacks: (close) => (stopService = close) }).catch((error: unknown) =>
+    isStopping ? process.exit(0) : fail(error),
+  )
   process.on('SIGHUP', () => void started.then(({ reloadKeys }) => reloadKeys()))
-  service = await started
+  const service = await started
+  stopService = service.stop
   return service
 }
 
 /** Validates the settings before loading the framework, which takes a second, so that mistakes are reported immediately. */
-const start = async (env: Environment): Promise<RunningService> => {
+const start = async (env: Environment, options: StartOptions): Promise<RunningService> => {
   const settings = await loadAndVerifySettings(env)
   const { startWithSettings } = await import('./start.js')
-  return startWithSettings(settings)
+  return startWithSettings(settings, options)
 }

@@ -1,8 +1,13 @@
-import { addSettingNameToStoreError } from '#ledger/open'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { getInboxPath, Inbox, InboxInUseError } from '#ledger/inbox'
+import { addSettingNameToStoreError, openLedger } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
-import { applyProxySettings, openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
+import { applyProxySettings, openApiKeys, SettingsError, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
 import { loadAndVerifySettings } from './verify-settings.js'
+import type { ServicePort } from './service-port.js'
 import { restrictFilePermissions } from './file-permissions.js'
 
 export interface RunningService {
@@ -13,46 +18,129 @@ export interface RunningService {
   stop(): Promise<void>
 }
 
-/** Loading Nest takes about a second, so it is imported while the worker thread starts. */
+export interface StartOptions {
+  /** Accepts and forwards callbacks without opening the store. */
+  readonly inboxOnly?: boolean
+  /** Called when the port opens ahead of the store, with a function that closes it without losing a callback. */
+  readonly onAcceptingCallbacks?: (close: () => Promise<void>) => void
+}
+
+/** Loading Nest takes about a second, so it is imported while the store opens and the worker thread starts. */
 const importApp = () => import('./create-app.js')
+
+/** The store may have older callbacks to forward, so the inbox gives it this long to open before it forwards by itself. */
+const forwardingDelayMs = 3_000
+/** Long enough for a before-hook. */
+const callbacksTimeoutMs = 2_500
 
 /**
  * Starts the service with the variables described in docs/reference/settings.md.
  * @throws SettingsError that lists all invalid settings, or an Error if the store cannot be opened.
  */
-export const startService = async (env: Environment): Promise<RunningService> => startWithSettings(await loadAndVerifySettings(env))
+export const startService = async (env: Environment, options?: StartOptions): Promise<RunningService> =>
+  startWithSettings(await loadAndVerifySettings(env), options)
 
 /** Starts the service with settings that `loadAndVerifySettings` has validated. See `LifecycleService` for the remaining startup steps. */
-export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
+export const startWithSettings = async (settings: Settings, options: StartOptions = {}): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
   await applyProxySettings(settings.proxy)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })
   const permissionWarnings = restrictFilePermissions(settings)
-  const resources = await openResources(settings, logger, importApp)
-  // Log the warnings only after the ledger has opened, so that they do not distract from a startup error.
+  await using cleanup = new AsyncDisposableStack()
+  cleanup.use(apiKeys && watchApiKeys(apiKeys, logger))
+
+  const context = { settings, logger, apiKeys }
+  const url = await (options.inboxOnly ? startInboxOnly(context, cleanup) : startLedger(context, cleanup, options))
+  // Log the warnings last, so that they do not distract from a startup error.
   for (const { message, ...fields } of permissionWarnings) {
     logger.warn(fields, message)
   }
+  if (settings.sandbox) {
+    logger.warn(`SANDBOX: no real vendor is connected. ${settings.live.baseUrl} simulates the vendor, and its rooms are not real.`)
+  }
+  const running = cleanup.move()
+  return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => running.disposeAsync() }
+}
+
+interface StartContext {
+  readonly settings: Settings
+  readonly logger: Logger
+  readonly apiKeys: ApiKeys | undefined
+}
+
+const startInboxOnly = async (context: StartContext, cleanup: AsyncDisposableStack): Promise<string> => {
+  if (context.settings.live.callbackInboxBytes === 0) {
+    throw new SettingsError([{ variable: 'LIVE_CALLBACK_INBOX_MB', message: 'must be at least 1 with --inbox-only' }])
+  }
+  const { createServicePort } = await import('./service-port.js')
+  const state = 'The service runs with --inbox-only, so it accepts only callbacks.'
+  const port = cleanup.adopt(await createServicePort(context, openInbox(context), state), closePort)
+  const url = await port.listen()
+  port.gateway.startForwarding()
+  context.logger.info({ url, ...port.gateway.inbox.backlog }, `listening on ${url}, inbox only`)
+  return url
+}
+
+const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack, options: StartOptions): Promise<string> => {
+  const { settings, logger } = context
+  // A new DATA_DIR may be a mistake, so nothing is accepted into it until the ledger has confirmed the settings.
+  const earlyInbox = wasDataDirUsed(settings) ? cleanup.adopt(await openInboxOfLedger(context), (inbox) => inbox.close()) : undefined
+  const opening = openResources(settings, logger, importApp)
 
   try {
-    const { createApp } = await importApp()
-    const { lifecycle, http } = await createApp({ settings, logger, apiKeys, resources }).catch(async (error: unknown) => {
-      await resources.close().catch(() => undefined)
-      throw error
-    })
+    // Loading code blocks the event loop, so it is finished before the port opens.
+    const loading = Promise.all([importApp(), import('./service-port.js')])
+    await (earlyInbox ? Promise.race([loading, opening]) : opening)
+    const [{ createApp }, { createServicePort }] = await loading
+    const state = 'The service is starting, or is waiting for its store.'
+    const port = cleanup.adopt(await createServicePort(context, earlyInbox ?? openInbox(context), state), closePort)
+    if (earlyInbox) {
+      const url = await port.listen()
+      cleanup.use(setTimeout(() => port.gateway.startForwarding(), forwardingDelayMs))
+      options.onAcceptingCallbacks?.(() => closePort(port))
+      logger.info(`accepting callbacks at ${url} while the store opens`)
+    }
+    const { lifecycle, http } = await createApp({ ...context, resources: await opening }, port)
     const url = await lifecycle.start(http)
-    if (settings.sandbox) {
-      logger.warn(`SANDBOX: no real vendor is connected. ${settings.live.baseUrl} simulates the vendor, and its rooms are not real.`)
-    }
-    const keysPollTimer = apiKeys && watchApiKeys(apiKeys, logger)
-    const stop = (): Promise<void> => {
-      clearInterval(keysPollTimer)
-      return lifecycle.stop(http)
-    }
-    return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop }
+    cleanup.defer(() => lifecycle.stop(http))
+    return url
   } catch (error) {
+    // Ignore errors from closing. They often have the same cause, and the original error explains how to fix it.
+    const closing = opening.then((resources) => resources.close()).catch(() => undefined)
+    // A server that is down may never open.
+    await Promise.race([closing, delay(callbacksTimeoutMs, undefined, { ref: false })])
     throw addSettingNameToStoreError(error)
   }
+}
+
+const wasDataDirUsed = ({ dataDir, eventStore }: Settings): boolean => {
+  const ledgerFiles = eventStore.kind === 'sqlite' ? [eventStore.path] : []
+  const inboxPath = getInboxPath(dataDir)
+  return [inboxPath, `${inboxPath}-lock`, join(dataDir, 'derived'), join(dataDir, 'directory.db'), ...ledgerFiles].some(existsSync)
+}
+
+const openInbox = ({ settings: { dataDir, live }, logger }: StartContext): Inbox =>
+  new Inbox({ dataDir, maxBytes: live.callbackInboxBytes, logger: logger.child({ context: 'inbox' }) })
+
+/** If another service is running on the same SQLite ledger, reports the ledger as being in use, which says more than the inbox. */
+const openInboxOfLedger = async (context: StartContext): Promise<Inbox> => {
+  const { settings, logger } = context
+  try {
+    return openInbox(context)
+  } catch (error) {
+    if (error instanceof InboxInUseError && settings.eventStore.kind === 'sqlite' && existsSync(`${settings.eventStore.path}-wal`)) {
+      await (await openLedger(settings, logger)).store.close()
+    }
+    throw error
+  }
+}
+
+/** Closes the port and then the inbox. Steps that the application's shutdown has already taken do nothing. */
+const closePort = async ({ gateway, close }: ServicePort): Promise<void> => {
+  await close(callbacksTimeoutMs)
+  await gateway.finishRequests()
+  void gateway.intake.stop()
+  await gateway.inbox.close()
 }
 
 const keysPollIntervalMs = 1000

@@ -290,7 +290,7 @@ export interface paths {
     }
     /**
      * Check whether callbacks are arriving
-     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart.
+     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
      */
     get: operations['getCallbackReport']
     put?: never
@@ -369,6 +369,265 @@ export interface paths {
     put?: never
     /** Replay a quarantined callback */
     post: operations['replayCallback']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/broadcasts': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List broadcasts with their duration, time on air, owners, and audience statistics
+     * @description `seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.
+     */
+    get: operations['listBroadcasts']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/broadcasts/summary': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Summarize broadcasts by owner, day, room, or owner and day
+     * @description The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
+     */
+    get: operations['sumBroadcasts']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/on-air': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List who was on air in a room, in chronological order
+     * @description An account is on air while it holds a seat and is not reported offline. The vendor does not report whether audio or video was flowing. Seats are recorded only with `LIVE_RECORD_ON_AIR=true`.
+     */
+    get: operations['listOnAir']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/events': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List events as CloudEvents, in recorded order
+     * @description Continue from `cursor` even if `events` is empty, because the cursor may have advanced past filtered-out events.
+     */
+    get: operations['listEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/events/stream': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Stream events as they are recorded
+     * @description The `Last-Event-ID` header and the `lastEventId` parameter take precedence over `after`.
+     */
+    get: operations['streamEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List this credential's consumers and their lag, sorted by name
+     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.
+     */
+    get: operations['listConsumers']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Get a consumer with its position and lag
+     * @description `position` is the last acknowledged cursor, and `delivered` is the last cursor sent to the consumer. `lag` counts the events of its types after `position`, up to 10,000. If `lagIsAtLeast` is set, there may be more. `oldestWaiting` is when the first of those events was recorded.
+     */
+    get: operations['getConsumer']
+    /**
+     * Register a consumer
+     * @description Returns 201 for a new consumer. If the consumer exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ.
+     */
+    put: operations['registerConsumer']
+    post?: never
+    /**
+     * Delete a consumer
+     * @description If you reuse the name, the new consumer does not inherit the position of the deleted one.
+     */
+    delete: operations['deleteConsumer']
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/events': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Read unacknowledged events as CloudEvents, in recorded order
+     * @description The same events are returned until you acknowledge the page's `cursor`. Acknowledge it even if `events` is empty.
+     */
+    get: operations['readConsumerEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/ack': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Acknowledge events up to a cursor
+     * @description Repeating the request changes nothing. The position moves only forward, and never past the last delivered event.
+     */
+    post: operations['acknowledgeEvents']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/seek': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Change a consumer's position in the event feed
+     * @description Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.
+     */
+    post: operations['seekConsumer']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/asyncapi.yaml': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get the AsyncAPI 3.0 description of the feed */
+    get: operations['getFeedDescription']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/schemas': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List the event types and the URLs of their schemas */
+    get: operations['listSchemas']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/schemas/{type}/{version}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get the JSON Schema for the `data` field of an event type */
+    get: operations['getSchema']
+    put?: never
+    post?: never
     delete?: never
     options?: never
     head?: never
@@ -585,265 +844,6 @@ export interface paths {
      * @description All earlier callbacks of the same room are skipped too.
      */
     post: operations['skipCallback']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/events': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List events as CloudEvents, in recorded order
-     * @description Continue from `cursor` even if `events` is empty, because the cursor may have advanced past filtered-out events.
-     */
-    get: operations['listEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/events/stream': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Stream events as they are recorded
-     * @description The `Last-Event-ID` header and the `lastEventId` parameter take precedence over `after`.
-     */
-    get: operations['streamEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List this credential's consumers and their lag, sorted by name
-     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.
-     */
-    get: operations['listConsumers']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Get a consumer with its position and lag
-     * @description `position` is the last acknowledged cursor, and `delivered` is the last cursor sent to the consumer. `lag` counts the events of its types after `position`, up to 10,000. If `lagIsAtLeast` is set, there may be more. `oldestWaiting` is when the first of those events was recorded.
-     */
-    get: operations['getConsumer']
-    /**
-     * Register a consumer
-     * @description Returns 201 for a new consumer. If the consumer exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ.
-     */
-    put: operations['registerConsumer']
-    post?: never
-    /**
-     * Delete a consumer
-     * @description If you reuse the name, the new consumer does not inherit the position of the deleted one.
-     */
-    delete: operations['deleteConsumer']
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/events': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Read unacknowledged events as CloudEvents, in recorded order
-     * @description The same events are returned until you acknowledge the page's `cursor`. Acknowledge it even if `events` is empty.
-     */
-    get: operations['readConsumerEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/ack': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Acknowledge events up to a cursor
-     * @description Repeating the request changes nothing. The position moves only forward, and never past the last delivered event.
-     */
-    post: operations['acknowledgeEvents']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/seek': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Change a consumer's position in the event feed
-     * @description Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.
-     */
-    post: operations['seekConsumer']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/asyncapi.yaml': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get the AsyncAPI 3.0 description of the feed */
-    get: operations['getFeedDescription']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/schemas': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List the event types and the URLs of their schemas */
-    get: operations['listSchemas']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/schemas/{type}/{version}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get the JSON Schema for the `data` field of an event type */
-    get: operations['getSchema']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/broadcasts': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List broadcasts with their duration, time on air, owners, and audience statistics
-     * @description `seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.
-     */
-    get: operations['listBroadcasts']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/broadcasts/summary': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Summarize broadcasts by owner, day, room, or owner and day
-     * @description The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
-     */
-    get: operations['sumBroadcasts']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/rooms/{roomId}/on-air': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List who was on air in a room, in chronological order
-     * @description An account is on air while it holds a seat and is not reported offline. The vendor does not report whether audio or video was flowing. Seats are recorded only with `LIVE_RECORD_ON_AIR=true`.
-     */
-    get: operations['listOnAir']
-    put?: never
-    post?: never
     delete?: never
     options?: never
     head?: never
@@ -1331,6 +1331,26 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/health/callbacks': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Check whether this instance can accept a callback
+     * @description Passes while the store or the inbox can take a callback. Route callbacks by this check, and other requests by readiness.
+     */
+    get: operations['getCallbackHealth']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/metrics': {
     parameters: {
       query?: never
@@ -1484,13 +1504,38 @@ export interface components {
        */
       lineNumbers?: number[]
     }
-    SeekBody: {
-      /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
-      to: string | number
+    ConsumerBody: {
+      /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
+      from: string | number
+      /** @description Event types to receive. Default: all except `SeatsChanged` and `PresenceChanged`. */
+      types?: (
+        | 'RoomCreated'
+        | 'RoomUpdated'
+        | 'OwnerChanged'
+        | 'RoomDestroyed'
+        | 'RoomMetadataSet'
+        | 'RoomMetadataDeleted'
+        | 'RoomAdminsChanged'
+        | 'RoomObserved'
+        | 'RoomCreationRequested'
+        | 'RoomUpdateRequested'
+        | 'OwnerChangeRequested'
+        | 'RoomDestructionRequested'
+        | 'RequestAccepted'
+        | 'RequestRejected'
+        | 'RequestUnresolved'
+        | 'SubjectErased'
+        | 'SeatsChanged'
+        | 'PresenceChanged'
+      )[]
     }
     AckBody: {
       /** @description The `cursor` of a page or event that the consumer has received. */
       cursor: string
+    }
+    SeekBody: {
+      /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
+      to: string | number
     }
     SecretBody: {
       /** @description The new signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. */
@@ -1532,31 +1577,6 @@ export interface components {
     SkipBody: {
       /** @description The callback to skip, from the `next` field of `GET /v1/forwards`. Use `now` to skip all pending callbacks. */
       callback: string
-    }
-    ConsumerBody: {
-      /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
-      from: string | number
-      /** @description Event types to receive. Default: all except `SeatsChanged` and `PresenceChanged`. */
-      types?: (
-        | 'RoomCreated'
-        | 'RoomUpdated'
-        | 'OwnerChanged'
-        | 'RoomDestroyed'
-        | 'RoomMetadataSet'
-        | 'RoomMetadataDeleted'
-        | 'RoomAdminsChanged'
-        | 'RoomObserved'
-        | 'RoomCreationRequested'
-        | 'RoomUpdateRequested'
-        | 'OwnerChangeRequested'
-        | 'RoomDestructionRequested'
-        | 'RequestAccepted'
-        | 'RequestRejected'
-        | 'RequestUnresolved'
-        | 'SubjectErased'
-        | 'SeatsChanged'
-        | 'PresenceChanged'
-      )[]
     }
     RestoreBody: {
       /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
@@ -1663,6 +1683,8 @@ export interface components {
       lastFoundAt: string | null
       /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last such change was found. */
       callbacksMissing: boolean
+      /** @description True while the store is not open. The other fields then say nothing. */
+      isUnknown?: boolean
     }
     ChecklistItem: {
       /** @description A stable name, such as `callbacks-signed`. */
@@ -1988,8 +2010,8 @@ export interface components {
           reviews?: components['schemas']['Review'][]
           namedBefore: boolean
           eventIds: string[]
-          newOwner?: string
           routine?: boolean
+          newOwner?: string
           onBehalfOf?: string
           /** @enum {string} */
           type:
@@ -2183,6 +2205,8 @@ export interface components {
       }
       /** @description The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
       packed?: string
+      /** @description The names of the targets that accepted the callback while it was in the inbox. */
+      forwardedTo?: string[]
     }
     /** @description The callback that reported an event, stored byte for byte. */
     CallbackEvidence: {
@@ -2193,7 +2217,7 @@ export interface components {
       receivedFrom: string
       /**
        * Format: date-time
-       * @description When the callback was originally received. Set only if the callback was replayed from quarantine, or imported with a receipt time.
+       * @description The original time of receipt. Set if the callback waited in the inbox, was replayed from quarantine, or was imported with this time.
        */
       receivedAt?: string
       bodySha256: string
@@ -2442,6 +2466,15 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
     }
+    InboxBacklog: {
+      /** @description The number of requests in this instance's inbox, including duplicates and reports about viewers. */
+      waiting: number
+      /**
+       * Format: date-time
+       * @description Null if the inbox is empty.
+       */
+      oldestReceivedAt: string | null
+    }
     CallbackReport: {
       unreportedChanges: components['schemas']['UnreportedChanges']
       minutes: components['schemas']['Minute'][]
@@ -2455,6 +2488,7 @@ export interface components {
       }
       neverReceived: string[]
       refusals: components['schemas']['RefusedCallback'][]
+      inbox: components['schemas']['InboxBacklog']
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
     }
@@ -2829,6 +2863,8 @@ export interface components {
        * @enum {string}
        */
       origin: 'callback' | 'command' | 'reconciliation'
+      /** @description Present if the callback came from an imported file instead of the vendor. An import is only as trustworthy as its file. */
+      imported?: boolean
       /**
        * @description The source of `time`: the vendor's event time, the vendor's room creation time (in whole seconds), the receipt of the callback, or a reconciliation check.
        * @enum {string}
@@ -2980,6 +3016,9 @@ export interface components {
       id: string
       type: string
       version: string
+    }
+    CallbackHealth: {
+      status: string
     }
     OnAirPeriod: {
       life: number
@@ -3413,6 +3452,8 @@ export interface components {
            */
           attribution?: 'unique' | 'ambiguous'
           revision: number
+          /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
+          imported?: boolean
           /** @description The number of values that were left out of `values` because the event reported too many. */
           omitted?: number
         }
@@ -3503,6 +3544,8 @@ export interface components {
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
+      /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
+      imported?: boolean
       sinceWithin?: components['schemas']['Within']
       requestedBy?: components['schemas']['Requester']
       reason?: string
@@ -3537,7 +3580,7 @@ export interface components {
       roomId: string
       owner: string | null
     }
-    /** @description An account that owns or has owned a room. */
+    /** @description An account that has owned or changed a room, a credential that sent a command, or a person for whom a command was sent. */
     FoundAccount: {
       account: string
       /** @description The number of active rooms that the account owns. */
@@ -3865,44 +3908,6 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Webhook already exists; Cursor from a different ledger; Cursor not in the ledger */
-    'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Webhook URL not allowed */
-    'address-not-allowed': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Too many consumers; Too many requests */
-    'too-many-consumers.too-many-requests': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
     /** @description Cursor from a different ledger; Cursor not in the ledger */
     'cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
@@ -3921,9 +3926,47 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
+    /** @description Too many consumers; Too many requests */
+    'too-many-consumers.too-many-requests': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description Later event already acknowledged; Event not delivered yet; Cursor from a different ledger; Cursor not in the ledger */
     'ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Webhook already exists; Cursor from a different ledger; Cursor not in the ledger */
+    'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Webhook URL not allowed */
+    'address-not-allowed': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -5047,6 +5090,8 @@ export interface operations {
         roomId?: string
         /** @description Only operations requested by the credential with this ID. */
         requestedBy?: string
+        /** @description Only operations requested on behalf of this person. */
+        onBehalfOf?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
         /** @description Adds `total`, the number of matches on all pages. */
@@ -5136,6 +5181,8 @@ export interface operations {
         roomId?: string
         /** @description Only operations requested by the credential with this ID. */
         requestedBy?: string
+        /** @description Only operations requested on behalf of this person. */
+        onBehalfOf?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
         /** @description Adds `total`, the number of matches on all pages. */
@@ -5705,7 +5752,11 @@ export interface operations {
            *         "duplicate": 3
            *       },
            *       "neverReceived": [],
-           *       "refusals": []
+           *       "refusals": [],
+           *       "inbox": {
+           *         "waiting": 1,
+           *         "oldestReceivedAt": "2026-03-26T17:29:16.000Z"
+           *       }
            *     }
            */
           'application/json': components['schemas']['CallbackReport']
@@ -5927,6 +5978,930 @@ export interface operations {
       422: components['responses']['still-not-recognised']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listBroadcasts: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. */
+        owner?: string
+        /** @description Only broadcasts in this room. */
+        roomId?: string
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description Only broadcasts with this status. Default: both. */
+        status?: 'live' | 'ended'
+        /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
+        cause?: string
+        /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
+        recordedSince?: string
+        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
+        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "secondsAtLeast": 1,
+           *           "includesIdleTime": true,
+           *           "roomId": "live-42",
+           *           "life": 1,
+           *           "roomName": "Evening show",
+           *           "status": "live",
+           *           "startedAt": "2026-03-26T17:29:16.000Z",
+           *           "endedAt": "2026-03-26T17:29:16.000Z",
+           *           "seconds": 1,
+           *           "cause": null,
+           *           "owners": [
+           *             {
+           *               "account": "bob",
+           *               "since": "2026-03-26T17:29:16.000Z",
+           *               "until": null,
+           *               "seconds": 1
+           *             }
+           *           ],
+           *           "statistics": null,
+           *           "statisticsSource": null,
+           *           "uncertain": true,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "onAir": [
+           *             {
+           *               "account": "bob",
+           *               "seconds": 1
+           *             }
+           *           ],
+           *           "onAirSeconds": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['BroadcastsPage']
+          /**
+           * @example roomId,life,roomName,status
+           *     morning-show,3,Morning show,ended
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  sumBroadcasts: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. */
+        owner?: string
+        /** @description Only broadcasts in this room. */
+        roomId?: string
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+        /** @description How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner. */
+        by?: 'owner' | 'day' | 'room' | 'owner-day'
+        /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: number
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "key": "key",
+           *           "account": "bob",
+           *           "broadcasts": 1,
+           *           "seconds": 1,
+           *           "viewers": 1,
+           *           "giftsSent": 1,
+           *           "giftCoins": 1,
+           *           "giftSenders": 1,
+           *           "likes": 1,
+           *           "withoutStatistics": 1,
+           *           "uncertain": 1,
+           *           "withIdleTime": 1,
+           *           "onAirSeconds": 1,
+           *           "withoutOnAir": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['Summary']
+          /**
+           * @example key,broadcasts,seconds
+           *     maya,3,22800
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listOnAir: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only periods that had not ended by this time. Unix milliseconds are also accepted. */
+        from?: string
+        /** @description Only periods that started before this time. Unix milliseconds are also accepted. */
+        to?: string
+        /** @description Only periods that contain this time. Unix milliseconds are also accepted. */
+        at?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "life": 1,
+           *           "account": "bob",
+           *           "seat": 1,
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "until": null,
+           *           "endedBy": "reconciliation"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['OnAirPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found.room-not-known-at']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listEvents: {
+    parameters: {
+      query?: {
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
+        after?: string
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
+        types?: string
+        /** @description Return only events for this room. */
+        roomId?: string
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
+        wait?: number
+        /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
+        last?: number
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "events": [
+           *         {
+           *           "specversion": "1.0",
+           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "source": "/sdk-apps/1400000001",
+           *           "type": "room-ledger.OwnerChanged",
+           *           "subject": "live-42",
+           *           "time": "2026-03-26T17:29:16.000Z",
+           *           "datacontenttype": "application/json",
+           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "cursor": "AAAAAAAAAAQ",
+           *           "recordedtime": "2026-03-26T17:29:16.000Z",
+           *           "revision": 4,
+           *           "origin": "callback",
+           *           "timesource": "eventTime",
+           *           "authtype": "app_user",
+           *           "authid": "alice",
+           *           "partitionkey": "live-42",
+           *           "data": {
+           *             "roomId": "live-42",
+           *             "from": "alice",
+           *             "to": "bob"
+           *           }
+           *         }
+           *       ],
+           *       "cursor": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['EventsPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  streamEvents: {
+    parameters: {
+      query?: {
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
+        after?: string
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
+        types?: string
+        /** @description Return only events for this room. */
+        roomId?: string
+        /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
+        lastEventId?: string
+        /** @description An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
+        access_token?: string
+      }
+      header?: {
+        /**
+         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
+         * @example AAAAAAAAAAQ
+         */
+        'Last-Event-ID'?: string
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example id: AAAAAAAAAAQ
+           *     event: room-ledger.OwnerChanged
+           *     data: {"specversion":"1.0","type":"room-ledger.OwnerChanged"}
+           */
+          'text/event-stream': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listConsumers: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "oldestWaiting": null,
+           *           "name": "warehouse",
+           *           "from": "start",
+           *           "types": [
+           *             "OwnerChanged"
+           *           ],
+           *           "createdAt": "2026-03-26T17:29:16.000Z",
+           *           "createdBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "delivered": "AAAAAAAAAAQ",
+           *           "lag": 0
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Consumer'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  registerConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "from": "start",
+         *       "types": [
+         *         "OwnerChanged"
+         *       ]
+         *     }
+         */
+        'application/json': components['schemas']['ConsumerBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      /** @description Created */
+      201: {
+        headers: {
+          Location: components['headers']['Location']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-consumers.too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  deleteConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Deleted */
+      204: {
+        headers: {
+          [name: string]: unknown
+        }
+        content?: never
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  readConsumerEvents: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
+        wait?: number
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "events": [
+           *         {
+           *           "specversion": "1.0",
+           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "source": "/sdk-apps/1400000001",
+           *           "type": "room-ledger.OwnerChanged",
+           *           "subject": "live-42",
+           *           "time": "2026-03-26T17:29:16.000Z",
+           *           "datacontenttype": "application/json",
+           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "cursor": "AAAAAAAAAAQ",
+           *           "recordedtime": "2026-03-26T17:29:16.000Z",
+           *           "revision": 4,
+           *           "origin": "callback",
+           *           "timesource": "eventTime",
+           *           "authtype": "app_user",
+           *           "authid": "alice",
+           *           "partitionkey": "live-42",
+           *           "data": {
+           *             "roomId": "live-42",
+           *             "from": "alice",
+           *             "to": "bob"
+           *           }
+           *         }
+           *       ],
+           *       "cursor": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['EventsPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  acknowledgeEvents: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "cursor": "AAAAAAAAAAQ"
+         *     }
+         */
+        'application/json': components['schemas']['AckBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "name": "warehouse",
+           *       "delivered": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['AcknowledgeEventsAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  seekConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "to": "start"
+         *     }
+         */
+        'application/json': components['schemas']['SeekBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "name": "warehouse",
+           *       "delivered": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['SeekConsumerAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getFeedDescription: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /** @example asyncapi: 3.0.0 */
+          'application/yaml': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listSchemas: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "id": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "type": "OwnerChanged",
+           *           "version": "1"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['SchemasItem'][]
+            nextCursor: null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getSchema: {
+    parameters: {
+      query?: never
+      header?: never
+      path: {
+        type: string
+        version: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /** @example {} */
+          'application/schema+json': {
+            [key: string]: unknown
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6816,930 +7791,6 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  listEvents: {
-    parameters: {
-      query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
-        after?: string
-        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
-        types?: string
-        /** @description Return only events for this room. */
-        roomId?: string
-        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
-        wait?: number
-        /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
-        last?: number
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "events": [
-           *         {
-           *           "specversion": "1.0",
-           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "source": "/sdk-apps/1400000001",
-           *           "type": "room-ledger.OwnerChanged",
-           *           "subject": "live-42",
-           *           "time": "2026-03-26T17:29:16.000Z",
-           *           "datacontenttype": "application/json",
-           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "cursor": "AAAAAAAAAAQ",
-           *           "recordedtime": "2026-03-26T17:29:16.000Z",
-           *           "revision": 4,
-           *           "origin": "callback",
-           *           "timesource": "eventTime",
-           *           "authtype": "app_user",
-           *           "authid": "alice",
-           *           "partitionkey": "live-42",
-           *           "data": {
-           *             "roomId": "live-42",
-           *             "from": "alice",
-           *             "to": "bob"
-           *           }
-           *         }
-           *       ],
-           *       "cursor": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['EventsPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  streamEvents: {
-    parameters: {
-      query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
-        after?: string
-        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
-        types?: string
-        /** @description Return only events for this room. */
-        roomId?: string
-        /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
-        lastEventId?: string
-        /** @description An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
-        access_token?: string
-      }
-      header?: {
-        /**
-         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
-         * @example AAAAAAAAAAQ
-         */
-        'Last-Event-ID'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example id: AAAAAAAAAAQ
-           *     event: room-ledger.OwnerChanged
-           *     data: {"specversion":"1.0","type":"room-ledger.OwnerChanged"}
-           */
-          'text/event-stream': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listConsumers: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "oldestWaiting": null,
-           *           "name": "warehouse",
-           *           "from": "start",
-           *           "types": [
-           *             "OwnerChanged"
-           *           ],
-           *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "createdBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "delivered": "AAAAAAAAAAQ",
-           *           "lag": 0
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['Consumer'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
-           *     }
-           */
-          'application/json': components['schemas']['Consumer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  registerConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "from": "start",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ]
-         *     }
-         */
-        'application/json': components['schemas']['ConsumerBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
-           *     }
-           */
-          'application/json': components['schemas']['Consumer']
-        }
-      }
-      /** @description Created */
-      201: {
-        headers: {
-          Location: components['headers']['Location']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
-           *     }
-           */
-          'application/json': components['schemas']['Consumer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  deleteConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Deleted */
-      204: {
-        headers: {
-          [name: string]: unknown
-        }
-        content?: never
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  readConsumerEvents: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
-        wait?: number
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "events": [
-           *         {
-           *           "specversion": "1.0",
-           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "source": "/sdk-apps/1400000001",
-           *           "type": "room-ledger.OwnerChanged",
-           *           "subject": "live-42",
-           *           "time": "2026-03-26T17:29:16.000Z",
-           *           "datacontenttype": "application/json",
-           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "cursor": "AAAAAAAAAAQ",
-           *           "recordedtime": "2026-03-26T17:29:16.000Z",
-           *           "revision": 4,
-           *           "origin": "callback",
-           *           "timesource": "eventTime",
-           *           "authtype": "app_user",
-           *           "authid": "alice",
-           *           "partitionkey": "live-42",
-           *           "data": {
-           *             "roomId": "live-42",
-           *             "from": "alice",
-           *             "to": "bob"
-           *           }
-           *         }
-           *       ],
-           *       "cursor": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['EventsPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  acknowledgeEvents: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "cursor": "AAAAAAAAAAQ"
-         *     }
-         */
-        'application/json': components['schemas']['AckBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "name": "warehouse",
-           *       "delivered": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['AcknowledgeEventsAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  seekConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "to": "start"
-         *     }
-         */
-        'application/json': components['schemas']['SeekBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "name": "warehouse",
-           *       "delivered": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['SeekConsumerAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getFeedDescription: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /** @example asyncapi: 3.0.0 */
-          'application/yaml': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listSchemas: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "id": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "type": "OwnerChanged",
-           *           "version": "1"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['SchemasItem'][]
-            nextCursor: null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getSchema: {
-    parameters: {
-      query?: never
-      header?: never
-      path: {
-        type: string
-        version: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /** @example {} */
-          'application/schema+json': {
-            [key: string]: unknown
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listBroadcasts: {
-    parameters: {
-      query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
-        minPosition?: string
-        /** @description Maximum number of items to return, from 1 to 500. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
-        from?: string
-        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
-        to?: string
-        /** @description Only broadcasts that this account owned for at least part of the time. */
-        owner?: string
-        /** @description Only broadcasts in this room. */
-        roomId?: string
-        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
-        minSeconds?: number
-        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
-        zone?: string
-        /** @description Only broadcasts with this status. Default: both. */
-        status?: 'live' | 'ended'
-        /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
-        cause?: string
-        /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
-        recordedSince?: string
-        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
-        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
-        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
-        format?: 'json' | 'csv'
-        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
-        bom?: boolean
-        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
-        ids?: 'spreadsheet' | 'plain'
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "secondsAtLeast": 1,
-           *           "includesIdleTime": true,
-           *           "roomId": "live-42",
-           *           "life": 1,
-           *           "roomName": "Evening show",
-           *           "status": "live",
-           *           "startedAt": "2026-03-26T17:29:16.000Z",
-           *           "endedAt": "2026-03-26T17:29:16.000Z",
-           *           "seconds": 1,
-           *           "cause": null,
-           *           "owners": [
-           *             {
-           *               "account": "bob",
-           *               "since": "2026-03-26T17:29:16.000Z",
-           *               "until": null,
-           *               "seconds": 1
-           *             }
-           *           ],
-           *           "statistics": null,
-           *           "statisticsSource": null,
-           *           "uncertain": true,
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "onAir": [
-           *             {
-           *               "account": "bob",
-           *               "seconds": 1
-           *             }
-           *           ],
-           *           "onAirSeconds": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['BroadcastsPage']
-          /**
-           * @example roomId,life,roomName,status
-           *     morning-show,3,Morning show,ended
-           */
-          'text/csv': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  sumBroadcasts: {
-    parameters: {
-      query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
-        minPosition?: string
-        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
-        from?: string
-        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
-        to?: string
-        /** @description Only broadcasts that this account owned for at least part of the time. */
-        owner?: string
-        /** @description Only broadcasts in this room. */
-        roomId?: string
-        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
-        minSeconds?: number
-        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
-        zone?: string
-        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
-        format?: 'json' | 'csv'
-        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
-        bom?: boolean
-        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
-        ids?: 'spreadsheet' | 'plain'
-        /** @description How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner. */
-        by?: 'owner' | 'day' | 'room' | 'owner-day'
-        /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: number
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "key": "key",
-           *           "account": "bob",
-           *           "broadcasts": 1,
-           *           "seconds": 1,
-           *           "viewers": 1,
-           *           "giftsSent": 1,
-           *           "giftCoins": 1,
-           *           "giftSenders": 1,
-           *           "likes": 1,
-           *           "withoutStatistics": 1,
-           *           "uncertain": 1,
-           *           "withIdleTime": 1,
-           *           "onAirSeconds": 1,
-           *           "withoutOnAir": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['Summary']
-          /**
-           * @example key,broadcasts,seconds
-           *     maya,3,22800
-           */
-          'text/csv': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listOnAir: {
-    parameters: {
-      query?: {
-        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
-        minPosition?: string
-        /** @description Maximum number of items to return, from 1 to 500. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-        /** @description Only periods that had not ended by this time. Unix milliseconds are also accepted. */
-        from?: string
-        /** @description Only periods that started before this time. Unix milliseconds are also accepted. */
-        to?: string
-        /** @description Only periods that contain this time. Unix milliseconds are also accepted. */
-        at?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. The ID can be longer if an erasure replaced an account ID in it with a pseudonym. */
-        roomId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "life": 1,
-           *           "account": "bob",
-           *           "seat": 1,
-           *           "since": "2026-03-26T17:29:16.000Z",
-           *           "until": null,
-           *           "endedBy": "reconciliation"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['OnAirPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found.room-not-known-at']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
   listCheckpoints: {
     parameters: {
       query?: {
@@ -8498,7 +8549,7 @@ export interface operations {
         since?: string
         /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number
-        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both. */
+        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if the operator owned the room at that time, or sent a command through this service. Default: both. */
         routine?: boolean
       }
       header?: {
@@ -8581,7 +8632,7 @@ export interface operations {
   countOpenAnomalies: {
     parameters: {
       query?: {
-        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if an owner transferred their own room. Default: both. */
+        /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if the operator owned the room at that time, or sent a command through this service. Default: both. */
         routine?: boolean
       }
       header?: {
@@ -9292,6 +9343,34 @@ export interface operations {
            *     }
            */
           'application/json': components['schemas']['Readiness']
+        }
+      }
+      400: components['responses']['invalid-request']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getCallbackHealth: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "status": "ok"
+           *     }
+           */
+          'application/json': components['schemas']['CallbackHealth']
         }
       }
       400: components['responses']['invalid-request']

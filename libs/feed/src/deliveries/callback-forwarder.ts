@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ProxySettings } from '#outbound'
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
-import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
+import type { ForwardResult } from './best-effort-forwarder.js'
 import {
   createCallbackSource,
   toCallbackCursor,
@@ -10,12 +10,13 @@ import {
   resolveCallbackCursor,
   toDisplayCursor,
   type CallbackSourceDeps,
-  type ForwardedCallback,
+  type StoredCallback,
 } from './callback-source.js'
 import { createDeliveryClient } from './delivery-client.js'
 import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
 import { listFailingStreams } from './delivery-state.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
+import type { InboxForwarder } from './inbox-forwarder.js'
 import { DeliveryPauseController } from './shared-pause.js'
 import { readStreamsAfter } from '../read-streams.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
@@ -29,6 +30,8 @@ interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly proxy?: ProxySettings | undefined
   /** A consumer store that uses `forwardingStreamNames`. */
   readonly consumers: ConsumerStore
+  /** They know which callbacks each target has already accepted from the inbox. */
+  readonly inboxForwarders?: readonly InboxForwarder[]
   readonly instanceId: string | undefined
   readonly logger: Logger
   readonly onAttempt?: (target: string, result: ForwardResult) => void
@@ -46,6 +49,7 @@ export const createCallbackForwarder = ({
   instanceId,
   logger,
   onAttempt,
+  inboxForwarders = [],
   ...sourceDeps
 }: CallbackForwarderOptions) => {
   const { store, prefixes } = sourceDeps
@@ -54,10 +58,12 @@ export const createCallbackForwarder = ({
   const targets = urls.map((url) => {
     const name = getForwardingTargetName(url)
     const client = createDeliveryClient(undefined, { proxy })
-    const send = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number) =>
-      client.post(appendQueryString(url, query), headers, body, { timeoutMs })
-    const bestEffort = createBestEffortForwarder(send, (result) => onAttempt?.(name, result), shutdown.signal)
-    return { url, name, client, send, bestEffort }
+    const inboxForwarder = inboxForwarders.find((forwarder) => forwarder.name === name)
+    const send = ({ query, headers, body, key }: StoredCallback, lane: string) => {
+      const post = () => client.post(appendQueryString(url, query), headers, body)
+      return inboxForwarder ? inboxForwarder.sendOnce(key, lane, post) : post()
+    }
+    return { url, name, client, send }
   })
   const registrations = new Map<string, ConsumerRegistration>()
 
@@ -81,9 +87,9 @@ export const createCallbackForwarder = ({
         instanceId,
         retryDelays,
         maxStoredAttempts: 5,
-        source: createCallbackSource(sourceDeps),
+        source: createCallbackSource(sourceDeps, name),
         idOf: ({ cursor }) => cursor,
-        send: ([item]) => send(item!.payload),
+        send: ([item]) => send(item!.payload, item!.lane),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
         logger: logger.child({ target: name }),
       })
@@ -145,12 +151,6 @@ export const createCallbackForwarder = ({
      * room IDs. If calls overlap, forwarding resumes when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
-    /** Forwards a callback that the ledger does not store. Does not wait for the result. */
-    forwardUnrecorded: (callback: ForwardedCallback): void => {
-      for (const target of targets) {
-        target.bestEffort.send(callback)
-      }
-    },
     /**
      * Returns how many seconds each target's oldest pending callback has waited, or 0 if nothing is pending.
      * @throws StoreUnavailableError
@@ -217,7 +217,7 @@ export const createCallbackForwarder = ({
     },
     stop: async (): Promise<void> => {
       shutdown.abort()
-      const drained = Promise.all([...loops, ...targets.map(({ bestEffort }) => bestEffort.drain())])
+      const drained = Promise.all(loops)
       await Promise.all(targets.map(({ client }) => client.closeAfter(drained)))
     },
   }

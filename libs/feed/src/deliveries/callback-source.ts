@@ -1,5 +1,5 @@
 import { readEventAt, type EventStore, type RecordedEvent } from '#store'
-import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
+import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
@@ -9,6 +9,17 @@ export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'head
   /** The body as received. A compressed body stays compressed. */
   readonly body: string | Uint8Array
 }
+
+export interface StoredCallback extends ForwardedCallback {
+  /** See `getForwardingKey`. */
+  readonly key: string
+}
+
+export const toForwardedCallback = ({ query, headers, packed }: CallbackRequest, body: string): ForwardedCallback => ({
+  query,
+  headers,
+  body: packed === undefined ? body : Buffer.from(packed, 'base64'),
+})
 
 /**
  * Builds the cursor for a stored callback. The cursor includes the recording time as a fallback, because an erasure or the retention
@@ -71,8 +82,9 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
 /**
  * Creates a delivery source that reads stored callbacks with their original query string and headers. The callbacks of each room or stream
  * are delivered in order.
+ * @param target Leaves out the callbacks that this target accepted from the inbox.
  */
-export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
+export const createCallbackSource = (deps: CallbackSourceDeps, target = ''): DeliverySource<StoredCallback> => {
   const { store, prefixes } = deps
   let lastRead = { cursor: callbackStartCursor, position: -1n }
   const locate = async (cursor: string): Promise<bigint> => {
@@ -93,7 +105,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     let start: StreamReadStart = { position: await locate(after), event: parseCursor(after) }
     for (;;) {
       const events = await Array.fromAsync(readStreamsAfter(store, getStreamsOfLane(lane), start, limit))
-      const items = events.flatMap(toItems)
+      const items = events.flatMap((event) => toItems(event, target))
       const lastEvent = events.at(-1)
       if (!lastEvent || items.length > 0 || events.length < limit) {
         return { items, cursor: lastEvent ? toCallbackCursor(lastEvent) : after }
@@ -126,15 +138,16 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
       if (lastEvent) {
         lastRead = { cursor: toCallbackCursor(lastEvent), position: lastEvent.position }
       }
-      return { items: events.flatMap(toItems), cursor: lastEvent ? lastRead.cursor : after }
+      return { items: events.flatMap((event) => toItems(event, target)), cursor: lastEvent ? lastRead.cursor : after }
     },
   }
 }
 
 /** Returns the event's delivery item in an array. The array is empty if the event has no callback to forward. */
-const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
-  const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
-  if (event.foreign !== undefined || !request || body === undefined || command === undefined) {
+const toItems = (event: RecordedEvent, target: string): readonly DeliveryItem<StoredCallback>[] => {
+  const evidence = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
+  const { request, body, command } = evidence
+  if (event.foreign !== undefined || !request || body === undefined || command === undefined || request.forwardedTo?.includes(target)) {
     return []
   }
   // The log may contain approval requests (before-hooks) stored by earlier releases. Never resend them, because the target could charge a
@@ -142,7 +155,6 @@ const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>
   if (isBeforeHook(command, body)) {
     return []
   }
-  const { packed, ...queryAndHeaders } = request
-  const payload = { ...queryAndHeaders, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
+  const payload = { ...toForwardedCallback(request, body), key: getForwardingKey(evidence as CallbackEvidence) }
   return [{ ...toLanePosition(event), cursor: toCallbackCursor(event), payload }]
 }

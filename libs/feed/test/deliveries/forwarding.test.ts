@@ -113,12 +113,6 @@ describe('callback forwarding', () => {
     await expect.poll(async () => (await forwarding.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
   })
 
-  it('forwards a callback that the ledger does not store', async () => {
-    const { forwarding, delivered } = await createFixture(() => 200)
-    forwarding.forwardUnrecorded({ query: '', headers: {}, body: 'a member entered' })
-    await expect.poll(() => delivered.at(-1)).toMatch('a member entered')
-  })
-
   it('never forwards a stored approval request (before-hook), even if only its body identifies the callback type', async () => {
     const { delivered, record } = await createFixture(() => 200)
     await record('a', '{"CallbackCommand":"Live.CallbackBeforeSendGift"}', 1)

@@ -2,7 +2,8 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
+import { isForeignEvent, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
+import { erasureJournalStream } from '../erasure/erasure-journal.js'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallbackEvidence } from '../erasure/rules/stored-callback.js'
 import { callbackStreams, erasuresStream } from '../streams.js'
@@ -30,16 +31,18 @@ type ErasedCallbacks = ReadonlyMap<string, readonly string[]>
 
 const toKey = ({ command, time = '' }: CallbackIdentity): string => `${command} ${time}`
 
-const identifyEvent = (event: RecordedEvent): CallbackIdentity | undefined => {
+const identifyEvent = (event: RecordedEvent): readonly CallbackIdentity[] => {
   const { type, data, metadata } = event
   if (typeof data['roomId'] === 'string' && metadata['source'] === 'callback') {
-    return { command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }
+    return [{ command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }]
   }
   const callback = getCallbackEvidence(event)
   if (!callback) {
-    return undefined
+    return []
   }
-  return { command: String(data['command']), time: callback.eventTime ?? callback.receivedAt, roomId: callback.roomId }
+  const identity = { command: String(data['command']), time: callback.eventTime ?? callback.receivedAt, roomId: callback.roomId }
+  // A callback without a time of its own has its time of receipt in the inbox, but may have none in an imported file.
+  return identity.time === undefined ? [identity, { ...identity, time: String(metadata['occurredAt']) }] : [identity]
 }
 
 const identifyOnAirEvent = (parsed: ParsedCallback): CallbackIdentity | undefined => {
@@ -79,8 +82,7 @@ const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> 
   const roomIdsByKey = new Map<string, string[]>()
   let scanned = 0
   for await (const event of store.readAll({ prefixes: callbackStreams })) {
-    const identity = event.metadata['erasure'] === undefined ? undefined : identifyEvent(event)
-    if (identity) {
+    for (const identity of event.metadata['erasure'] === undefined ? [] : identifyEvent(event)) {
       const roomIds = roomIdsByKey.get(toKey(identity)) ?? []
       roomIds.push(identity.roomId ?? '')
       roomIdsByKey.set(toKey(identity), roomIds)
@@ -93,16 +95,35 @@ const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> 
   return roomIdsByKey
 }
 
+/** Returns true if an account was being erased at any moment since the given time. */
+const hasErasedSince = async (store: EventStore, time: string): Promise<boolean> => {
+  for await (const event of store.readStream(erasureJournalStream)) {
+    // The journal keeps a request only until its erasure has finished.
+    if (!isForeignEvent(event) && event.type === 'ErasureBegun' && ('encrypted' in event.data || 'account' in event.data)) {
+      return true
+    }
+  }
+  for await (const event of store.readStream(erasuresStream, { direction: 'backwards' })) {
+    if (!isForeignEvent(event)) {
+      return String(event.metadata['recordedAt']) >= time
+    }
+  }
+  return false
+}
+
+/** Returns true if the callback was stored earlier and then erased. */
+export type ErasedCallbackTest = (callback: ParsedCallback) => boolean
+
 /**
- * Creates a function that identifies which of the given callbacks were stored earlier and then erased. An erasure replaces event IDs, so
- * the usual duplicate detection cannot recognize these callbacks. The function throws `StoreUnavailableError` if the store fails.
+ * Creates a function that loads the erased callbacks. An erasure replaces event IDs, so the usual duplicate detection cannot recognize
+ * them. With `receivedSince`, nothing is loaded if all erasures ended before that time, because a later callback is new data.
  */
 export const createErasedCallbackFinder = (store: EventStore) => {
   const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
 
-  return async (callbacks: readonly ParsedCallback[]): Promise<ReadonlySet<ParsedCallback>> => {
-    if (!(await readFirstOwnEvent(store, erasuresStream))) {
-      return new Set()
+  return async (receivedSince?: string): Promise<ErasedCallbackTest> => {
+    if (!(await (receivedSince === undefined ? readFirstOwnEvent(store, erasuresStream) : hasErasedSince(store, receivedSince)))) {
+      return () => false
     }
     await store.syncRewrites?.()
     const { version } = store.invalidation
@@ -113,6 +134,6 @@ export const createErasedCallbackFinder = (store: EventStore) => {
       const erasedRoomIds = identity && erasedCallbacks.get(toKey(identity))
       return erasedRoomIds?.some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
     }
-    return new Set(callbacks.filter((callback) => identifyCallback(callback).some(isErased) || isErased(identifyOnAirEvent(callback))))
+    return (callback) => identifyCallback(callback).some(isErased) || isErased(identifyOnAirEvent(callback))
   }
 }

@@ -17,7 +17,13 @@ export interface BeforeHookDetails {
  * A callback that is stored as is instead of becoming a room event. Either `LIVE_CALLBACK_KEEP` lists its command, or the parser did not
  * recognize it.
  */
-export type PassthroughCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
+export type PassthroughCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> &
+  BeforeHookDetails & {
+    /** When this process received the callback. Default: the time of the append. */
+    readonly arrivedAt?: string | undefined
+    /** True for a before-hook that has just arrived, and therefore cannot be in the store yet. */
+    readonly isNew?: boolean | undefined
+  }
 
 export const isPassthroughCallback = (callback: ParsedCallback): callback is PassthroughCallback =>
   callback.kind === 'kept' || callback.kind === 'unrecognised'
@@ -35,7 +41,7 @@ export const toRawCallbackEvent = ({ sdkAppId, now }: EnvelopeContext, passthrou
   const recordedAt = now()
   const metadata = {
     schema: 1,
-    occurredAt: receivedAt ?? recordedAt,
+    occurredAt: receivedAt ?? passthrough.arrivedAt ?? recordedAt,
     recordedAt,
     source: 'callback',
     timeSource: 'received',

@@ -2,7 +2,7 @@ import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { pauseFor } from '#store'
 import { decideObservation, type UncommittedRoomEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
-import type { SeatCheck } from '../extensions.js'
+import type { SeatCheck } from '../reconciliation/seat-check.js'
 import { reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
@@ -167,7 +167,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   }
 
   const step = async (startedAt: number, signal: AbortSignal): Promise<void> => {
-    if (await deletionGuard.isHeld()) {
+    if (deps.hasBacklog?.() || (await deletionGuard.isHeld())) {
       nextCheckAt = startedAt + pauses.held
       return
     }

@@ -342,7 +342,6 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     list,
     /** Describes what an erasure would do, without changing anything. @throws StoreUnavailableError */
     preview: async (subject: ErasureSubject): Promise<ErasurePreview> => {
-      await deps.flushQueuedEvents?.()
       const plan = await planErasure(store, subject)
       const blockers = subject.account === deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
       const mentions = { ...plan.mentions, items: plan.mentionItems }

@@ -1,4 +1,2 @@
-/** Records who is on air. Start with `on-air-recorder.ts`. The rest of the ledger reaches this feature only through `extensions.ts`. */
-export { OnAirRecorder } from './on-air-recorder.js'
-export { OnAirStreamStore } from './on-air-streams.js'
+/** Records who is on air. `callbacks/receive-callbacks.ts` uses these parts for seat and member callbacks. */
 export { SeatReconciler } from './seat-reconciler.js'

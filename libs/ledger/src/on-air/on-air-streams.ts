@@ -21,6 +21,8 @@ export interface OnAirState {
   hasMissingEvents: boolean
 }
 
+export type ValidOnAirCallback = SeatsCallback | PresenceCallback
+
 export type NewOnAirEvent = OnAirReport & {
   readonly id: string
   readonly metadata: Omit<RoomEventMetadata, 'schema' | 'recordedAt' | 'salt' | 'sdkAppId'>

@@ -3,7 +3,7 @@ import type { PresenceCallback } from '#live-engine'
 import { withAccounts } from './on-air-streams.js'
 
 const retentionMs = 60_000
-/** The default limit on the buffer's estimated memory use. It is enough for about 100,000 presence reports. */
+/** The default limit on the buffer's estimated memory use. It is enough for about 75,000 presence reports. */
 const defaultMaxBytes = 32 * 1024 * 1024
 const rowOverheadBytes = 50
 /**
@@ -54,7 +54,11 @@ export class PresenceBuffer {
    */
   private totalBytes = 0
 
-  constructor(maxBytes = defaultMaxBytes) {
+  /** @param getProcessedUntil The clock for expiry. It stands still during an outage, because the seat callback may be in the inbox. */
+  constructor(
+    maxBytes = defaultMaxBytes,
+    private readonly getProcessedUntil = (): number => Date.now(),
+  ) {
     this.maxBytes = maxBytes
   }
 
@@ -74,7 +78,7 @@ export class PresenceBuffer {
   /** Returns the account's unexpired reports, oldest first. */
   find(roomId: string, account: string): readonly BufferedReport[] {
     return this.selectLatest
-      .all(toKey(roomId, account), Date.now(), maxReportsPerAccount)
+      .all(toKey(roomId, account), this.getProcessedUntil(), maxReportsPerAccount)
       .map(({ id, callback }) => ({ id: Number(id), callback: JSON.parse(String(callback)) as PresenceCallback }))
       .toReversed()
   }
@@ -87,10 +91,10 @@ export class PresenceBuffer {
   }
 
   removeExpired(): void {
-    this.deleteBefore.run(this.selectOldestUnexpired.get(Date.now())?.['id'] ?? this.totalBytes)
+    this.deleteBefore.run(this.selectOldestUnexpired.get(this.getProcessedUntil())?.['id'] ?? this.totalBytes)
   }
 
-  clear(): void {
-    this.deleteBefore.run(this.totalBytes)
+  removeAccount(account: string): void {
+    this.db.prepare('DELETE FROM reports WHERE key ->> 1 = ?').run(account)
   }
 }

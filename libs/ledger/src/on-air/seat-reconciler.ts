@@ -3,8 +3,8 @@ import { LRUCache } from 'lru-cache'
 import type { LiveEngineClient } from '#live-engine'
 import { buildBroadcasts, findSeatDifferences, getOccupiedSeats, ledgerActor, type RoomState } from '#room'
 import { deriveId } from '../envelope.js'
-import type { SeatCheck, SeatCheckOutcome } from '../extensions.js'
-import type { OnAirRecorder } from './on-air-recorder.js'
+import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
+import type { PresenceFilter } from './presence-filter.js'
 import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
@@ -18,7 +18,7 @@ export interface SeatReconcilerDeps {
   readonly live: Pick<LiveEngineClient, 'getSeatList'>
   readonly backgroundLive: Pick<LiveEngineClient, 'getSeatList'>
   readonly streams: OnAirStreamStore
-  readonly recorder: Pick<OnAirRecorder, 'addParticipants'>
+  readonly presence: Pick<PresenceFilter, 'addParticipants'>
   readonly now: () => string
 }
 
@@ -34,7 +34,7 @@ export class SeatReconciler implements SeatCheck {
 
   async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
     // The reconciliation check may have found an owner that no callback reported, so register the room's owners as participants.
-    await this.deps.recorder.addParticipants(roomId, [...new Set(listOwners(room.facts))])
+    await this.deps.presence.addParticipants(roomId, [...new Set(listOwners(room.facts))])
     return room.life?.status === 'active' ? this.compare(this.deps.live, roomId, room) : 'skipped'
   }
 
@@ -83,7 +83,7 @@ export class SeatReconciler implements SeatCheck {
     if (written.length === 0) {
       return 'unchanged'
     }
-    await this.deps.recorder.addParticipants(roomId, listSeatHolders({ data: { roomId, seats: response.seats } }))
+    await this.deps.presence.addParticipants(roomId, listSeatHolders({ data: { roomId, seats: response.seats } }))
     return 'changed'
   }
 }

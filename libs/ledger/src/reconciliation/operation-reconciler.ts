@@ -200,9 +200,12 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   }
 
   const startDueTasks = async (signal: AbortSignal): Promise<void> => {
+    if (deps.hasBacklog?.()) {
+      return
+    }
     sweep()
     for (const task of await collectDueTasks(signal)) {
-      if (signal.aborted || inFlight.size >= maxConcurrent) {
+      if (signal.aborted || deps.hasBacklog?.() || inFlight.size >= maxConcurrent) {
         return
       }
       if (inFlight.has(task.roomId)) {

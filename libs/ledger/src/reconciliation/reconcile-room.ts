@@ -46,6 +46,8 @@ export const reconcileRoom = (deps: RoomReconciliationDeps, roomId: string) =>
 export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
   /** Returns true while callbacks are being imported. Rooms with imported events are not reconciled until the import ends. */
   readonly isImporting: () => Promise<boolean>
+  /** Returns true while callbacks wait in the inbox. A check would report their changes as missing, so none starts. */
+  readonly hasBacklog?: () => boolean
   /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be marked as destroyed. */
   readonly mayRecordAsGone: () => Promise<boolean>
   readonly shouldCheck?: (state: RoomState) => boolean
@@ -61,12 +63,15 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
   deps.roomMutex.runExclusive(roomId, async () => {
     const { ledger, isImporting, shouldCheck = () => true, decide, mayRecordAsGone } = deps
     const room = await ledger.loadCurrent(roomId)
-    if (!shouldCheck(room) || (isBackfilled(room) && (await isImporting()))) {
+    if (deps.hasBacklog?.() || !shouldCheck(room) || (isBackfilled(room) && (await isImporting()))) {
       return { outcome: 'skipped' } as const
     }
     const observation = await fetchRoomObservation(deps, roomId)
     if ('failure' in observation) {
       return observation
+    }
+    if (deps.hasBacklog?.()) {
+      return { outcome: 'skipped' } as const
     }
     if (!observation.exists && room.life?.status === 'active' && !(await mayRecordAsGone())) {
       return { outcome: 'missing' } as const

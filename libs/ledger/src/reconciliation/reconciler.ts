@@ -5,7 +5,7 @@ import { createMassDeletionGuard } from '../drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../drift/drift-hold.js'
 import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
-import type { SeatCheck } from '../extensions.js'
+import type { SeatCheck } from './seat-check.js'
 import { createOperationReconciler } from './operation-reconciler.js'
 
 /** The vendor times out an API call after 3 seconds and does not execute it after that (TRTC documentation, page 63398). */
@@ -19,6 +19,8 @@ export interface ReconcilerDeps extends RoomReconciliationDeps {
   readonly store: EventStore
   readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom'>
   readonly isImporting: () => Promise<boolean>
+  /** Returns true while callbacks wait in the inbox. Both jobs pause until they are recorded. */
+  readonly hasBacklog?: () => boolean
   /** How long to wait for a callback to confirm an operation, in milliseconds. */
   readonly confirmationTimeoutMs: number
   /** The longest that a vendor call can take in milliseconds, including time in the queue. */

@@ -25,5 +25,5 @@ it('recognizes an erased callback even if it was stored in the quarantine', asyn
 
   const callbacks = [parseCreate('live_ann', eventTime), parseCreate('live_ann', eventTime + 1), parseCreate('stage', eventTime)]
   expect(callbacks.map(({ kind }) => kind)).toEqual(['fact', 'fact', 'fact'])
-  expect([...(await createErasedCallbackFinder(store)(callbacks))]).toEqual([callbacks[0]])
+  expect(callbacks.filter(await createErasedCallbackFinder(store)())).toEqual([callbacks[0]])
 })

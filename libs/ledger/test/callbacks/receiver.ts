@@ -13,5 +13,5 @@ export const createTestReceiver = (store: EventStore, { keep = [] }: { readonly 
   const now = () => today
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep, isPlausible: isPlausibleTime })
-  return { ledger, ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read, scheduleReconcile: () => undefined }) }
+  return { ledger, ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read }) }
 }

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
 import { StoreUnavailableError, type EventStore } from '#store'
-import { OnAirRecorder, OnAirStreamStore } from '../../src/on-air/index.js'
+import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
@@ -20,9 +20,8 @@ const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => 
   const stamp = { sdkAppId: 1, now: () => report.occurredAt }
   const ledger = createRoomLedger(store, stamp)
   const roomIndex = { status: () => ({ caughtUp }), isParticipant: () => false } as unknown as ParticipantIndex
-  const streams = new OnAirStreamStore(store, ledger, stamp)
-  const recorder = new OnAirRecorder({ store, ledger, streams, stamp, roomIndex, onError: () => undefined })
-  return recorder.afterReceive({ callback: { kind: 'ignored', command: '', onAir: report }, receipt: { kind: 'ignored' } })
+  const read = () => ({ kind: 'ignored', command: '', onAir: report }) as const
+  return createCallbackReceiver({ store, ledger, ...stamp, roomIndex, read, recordOnAir: true }).receive({ body: '', receivedFrom: '::1' })
 }
 
 describe('the handling of member callbacks about viewers', () => {
@@ -58,6 +57,18 @@ describe('the handling of member callbacks about viewers', () => {
     expect(buffer.isEmpty).toBe(true)
   })
 
+  it('keeps a buffered callback while older callbacks wait in the inbox', () => {
+    vi.useFakeTimers()
+    const oldestReceipt = Date.now()
+    const buffer = new PresenceBuffer(undefined, () => oldestReceipt)
+    buffer.add(report, 'viewer')
+
+    vi.advanceTimersByTime(600_000)
+    buffer.removeExpired()
+
+    expect(buffer.find('show', 'viewer')).toHaveLength(1)
+  })
+
   it('drops the oldest callbacks when the buffer is full', () => {
     const buffer = new PresenceBuffer(10_000)
     const accounts = Array.from({ length: 100 }, (_, index) => `viewer-${index}`)
@@ -82,13 +93,14 @@ describe('the handling of member callbacks about viewers', () => {
     expect(buffer.find('show', 'viewer').map(({ callback }) => callback)).toEqual([reportWithCause('second'), reportWithCause('third')])
   })
 
-  it('discards all buffered callbacks when the buffer is cleared', () => {
+  it('discards only the callbacks about an erased account', () => {
     const buffer = new PresenceBuffer()
     buffer.add(report, 'viewer')
     buffer.add(report, 'other')
 
-    buffer.clear()
+    buffer.removeAccount('viewer')
 
-    expect(buffer.isEmpty).toBe(true)
+    expect(buffer.find('show', 'viewer')).toEqual([])
+    expect(buffer.find('show', 'other')).toHaveLength(1)
   })
 })

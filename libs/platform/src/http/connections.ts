@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyServerOptions } from 'fastify'
 
 export interface SlowReaderLimits {
@@ -66,6 +67,14 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       server.setTimeout(connectionTimeout)
       trackConnections(server)
       return server
+    },
+    /** Waits for the responses to the complete requests that are in flight now, or until the timeout. */
+    waitForRequests: async (timeoutMs: number): Promise<void> => {
+      const deadline = performance.now() + timeoutMs
+      const busyConnections = [...connections].flatMap(([socket, { request }]) => (request?.complete ? [{ socket, request }] : []))
+      while (performance.now() < deadline && busyConnections.some(({ socket, request }) => connections.get(socket)?.request === request)) {
+        await delay(10)
+      }
     },
     /**
      * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away. All

@@ -50,8 +50,9 @@ export const registerRequestChecks = (
     if (request.protocol === 'https') {
       setHstsHeader(request.raw, reply.raw, () => undefined)
     }
-    // Reject requests during shutdown. Fastify's built-in 503 is disabled in `fastifyOptions`, because it is not problem+json.
-    if (isClosing) {
+    // Reject requests during shutdown, except callbacks, which are not sent again.
+    // Fastify's built-in 503 is disabled in `fastifyOptions`, because it is not problem+json.
+    if (isClosing && !request.routeOptions.config.rawBody) {
       throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
     }
     checkHost(request)
@@ -68,7 +69,7 @@ export const registerRequestChecks = (
   fastify.addHook('onSend', ({ raw: { complete, headers } }, reply, _payload, done) => {
     // Close the connection if the request body was not fully read. Reusing it would require reading the rest, which may never end.
     const hasUnreadBody = !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0)
-    if (hasUnreadBody || !fastify.server.listening) {
+    if (hasUnreadBody || isClosing) {
       void reply.header('Connection', 'close')
     }
     done()

@@ -6,7 +6,7 @@ export type Environment = Readonly<Record<string, string | undefined>>
 export const isVariableSet = (env: Environment, variable: string): boolean => unquote(env[variable] ?? '') !== ''
 
 /** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
-const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_RECORD_ON_AIR']
+const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_CALLBACK_INBOX_MB', 'LIVE_RECORD_ON_AIR']
 
 /** Lists the variables for the real vendor API that are set in the environment, including any with misspelled names. */
 export const listVendorVariables = (env: Environment): readonly string[] =>

@@ -82,6 +82,8 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     callbackTokens,
     callbackPathSecret,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
+    /** The size limit of the inbox. 0 disables it. */
+    callbackInboxBytes: integer('LIVE_CALLBACK_INBOX_MB', 1024, 0, 1_048_576) * 1024 * 1024,
     recordOnAir: choice('LIVE_RECORD_ON_AIR', isSandbox ? 'true' : 'false', ['true', 'false']) === 'true',
     callbackAllowedIps: ipRanges('LIVE_CALLBACK_ALLOWED_IPS'),
     /** The backends that every callback is forwarded to. */

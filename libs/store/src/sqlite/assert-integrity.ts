@@ -17,7 +17,7 @@ export interface IntegrityCheckLimits {
   readonly waitMs: number
 }
 
-const defaultLimits: IntegrityCheckLimits = { maxInlineBytes: 32 * 1024 * 1024, waitMs: 10_000 }
+const defaultLimits: IntegrityCheckLimits = { maxInlineBytes: 4 * 1024 * 1024, waitMs: 10_000 }
 
 interface PendingIntegrityCheck extends BackgroundIntegrityCheck {
   /** True if the file is unchanged since a clean shutdown, so that only a failing disk could have corrupted it. */

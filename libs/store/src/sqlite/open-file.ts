@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { isSqliteBusyError, isSqliteError, lockSqliteFile, acquireFileSwapLock, writeCleanShutdownMarker } from '#store/sqlite-file'
 import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integrity.js'
+import { busyTimeoutMs } from './busy-wait.js'
 import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { queryStoreFormat, readStoreFormat } from './inspect-file.js'
@@ -156,9 +157,6 @@ const lockStore = (path: string): Disposable => {
     throw new UnusableStoreFileError('inUse', `${path} is in use by another process. ${remedy}`, { cause: error })
   }
 }
-
-/** How long SQLite waits for a lock. The timeout is short, because waiting blocks the event loop. */
-const busyTimeoutMs = 100
 
 const pragmas = `
   PRAGMA journal_mode = WAL;

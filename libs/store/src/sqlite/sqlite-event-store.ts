@@ -6,6 +6,7 @@ import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
 import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type EventReplacement } from '#store'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
+import { retryWhileBusy, withoutBusyWait } from './busy-wait.js'
 import { createCompactedCopy } from './copy-file.js'
 import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
 import { createFileIdentityCheck } from './detect-loss.js'
@@ -92,7 +93,7 @@ export const createSqliteEventStore = (
 
   const groupCommit = createGroupCommit((appends) => {
     connection.assertSameFile()
-    const { results, last } = connection.writer.write(appends)
+    const { results, last } = withoutBusyWait(file.db, () => connection.writer.write(appends))
     for (const { stream } of appends) {
       revisions.delete(stream)
     }
@@ -213,8 +214,11 @@ export const createSqliteEventStore = (
       return revisions.memo(stream)
     },
     append: async (stream, events, expected) => {
-      assertOpen()
-      return groupCommit.append(prepareAppend(stream, events, expected))
+      const append = prepareAppend(stream, events, expected)
+      return retryWhileBusy(() => {
+        assertOpen()
+        return groupCommit.append(append)
+      })
     },
     appendAfterGap: async (stream, events, lastRevision, firstRevision) => {
       assertOpen()
@@ -256,11 +260,14 @@ export const createSqliteEventStore = (
       if (closing.signal.aborted || performance.now() - lastWriteAt < recentWriteMs) {
         return
       }
-      try {
-        connection.writer.tryWrite()
-      } catch (error) {
-        throw translateSqliteError(error)
-      }
+      await retryWhileBusy(async () => {
+        assertOpen()
+        try {
+          withoutBusyWait(file.db, connection.writer.tryWrite)
+        } catch (error) {
+          throw translateSqliteError(error)
+        }
+      })
     },
     close: async () => {
       if (closing.signal.aborted) {

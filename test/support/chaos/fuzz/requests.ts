@@ -118,6 +118,7 @@ const listedRoutes: readonly Route[] = [
   ['GET', '/schemas/{roomId}/1'],
   ['GET', '/health/live'],
   ['GET', '/health/ready'],
+  ['GET', '/health/callbacks'],
   ['GET', '/metrics'],
   ['GET', '/problems/not-found'],
   ['GET', '/nothing/here'],

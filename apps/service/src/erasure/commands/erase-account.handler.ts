@@ -9,6 +9,7 @@ import {
   type MentionCounts,
   type RecordedErasure,
 } from '#ledger'
+import { BeforeHookService } from '../../callbacks/before-hook.service.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ErasureService } from '../erasure.service.js'
 import { ERASURES } from '../tokens.js'
@@ -45,13 +46,16 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand>
   constructor(
     @Inject(ERASURES) private readonly erasures: AccountErasureService,
     private readonly erasureService: ErasureService,
+    private readonly beforeHooks: BeforeHookService,
   ) {}
 
   async execute({ request, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
+    // A dry run does not drain the inbox, but it counts the hooks that are on their way to the store.
+    await this.beforeHooks.flush()
     const result = isDryRun ? await this.erasures.preview(request) : await this.erasures.erase(request)
     if ('refused' in result) {
       return result
     }
-    return { ...result, remaining: [...(await this.erasureService.remainingSteps()), ...describeKeptMentions(result.mentions)] }
+    return { ...result, remaining: [...(await this.erasureService.remainingSteps(isDryRun)), ...describeKeptMentions(result.mentions)] }
   }
 }

@@ -1,4 +1,4 @@
-import { Inject, Optional } from '@nestjs/common'
+import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
 import { reconcileRoom, type RoomLedger, type SeatCheck, type SeatCheckOutcome } from '#ledger'
@@ -6,7 +6,8 @@ import type { LiveEngineClient } from '#live-engine'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
-import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SEAT_CHECK } from '../../infrastructure/tokens.js'
+import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
+import { SEAT_CHECK } from '../tokens.js'
 
 /** A room after it has been compared with the vendor's current state, together with the result of the comparison. */
 export type ReconciledRoom = PresentedRoom & { readonly reconciliation: Reconciliation }
@@ -38,7 +39,7 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_MUTEX) private readonly roomMutex: KeyedMutex,
     private readonly clock: Clock,
-    @Optional() @Inject(SEAT_CHECK) private readonly seatCheck?: SeatCheck,
+    @Inject(SEAT_CHECK) private readonly seatCheck?: SeatCheck,
   ) {}
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {

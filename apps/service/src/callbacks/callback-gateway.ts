@@ -1,0 +1,78 @@
+import { join } from 'node:path'
+import { BeforeHookRelay, InboxForwarder } from '#feed/deliveries'
+import { CallbackIntake, type DrainedCallback, type Inbox } from '#ledger/inbox'
+import { createCallbackReader, type CallbackReader } from '#live-engine'
+import type { Logger, Settings } from '#platform'
+import { isPlausibleTime } from '#room'
+import { recordForwardingAttempt } from '../deliveries/deliveries.metrics.js'
+import { Clock } from '../infrastructure/clock.js'
+import { BeforeHookService } from './before-hook.service.js'
+import { CallbackAuth } from './callback-auth.js'
+import { CallbackMonitor } from './callback-monitor.js'
+import { countDrainedCallback, registerInboxGauges } from './inbox.metrics.js'
+import { ReceivedCallbackLog } from './received-callback-log.js'
+
+/** Creates the services that accept and forward callbacks without the store. They exist before Nest starts, and the application shares them. */
+export class CallbackGateway {
+  readonly clock = new Clock()
+  readonly read: CallbackReader
+  readonly intake: CallbackIntake
+  readonly forwarders: readonly InboxForwarder[]
+  readonly beforeHooks: BeforeHookService
+  readonly receivedLog: ReceivedCallbackLog
+  readonly monitor: CallbackMonitor
+  readonly auth: CallbackAuth
+  private finishing: Promise<unknown> | undefined
+
+  constructor(
+    settings: Settings,
+    readonly inbox: Inbox,
+    rootLogger: Logger,
+  ) {
+    const { live, proxy, dataDir } = settings
+    const { now } = this.clock
+    const logger = rootLogger.child({ context: 'callbacks' })
+    this.read = createCallbackReader({ ...live, keep: live.callbackKeep, isPlausible: isPlausibleTime })
+    this.intake = new CallbackIntake({ inbox, read: this.read, now, sdkAppId: live.sdkAppId, logger, onDrained: this.handleDrained })
+    this.forwarders = live.callbackForwardUrls.map(
+      (url) => new InboxForwarder({ url, proxy, inbox, logger, onAttempt: recordForwardingAttempt }),
+    )
+    const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
+    this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
+    this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))
+    this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox)
+    this.auth = new CallbackAuth(settings, rootLogger, this.monitor)
+    registerInboxGauges(inbox, settings)
+  }
+
+  startForwarding(): void {
+    for (const forwarder of this.forwarders) {
+      forwarder.start()
+    }
+  }
+
+  /**
+   * Waits until every callback that has been responded to is in the store.
+   * @throws StoreUnavailableError
+   */
+  async flush(): Promise<void> {
+    await this.beforeHooks.flush()
+    await this.intake.flush()
+  }
+
+  /** Finishes the before-hooks and forwarding attempts in flight. Call it after the port has closed. */
+  async finishRequests(): Promise<void> {
+    this.finishing ??= Promise.all([this.beforeHooks.close(), ...this.forwarders.map((forwarder) => forwarder.stop())])
+    await this.finishing
+  }
+
+  private readonly handleDrained = (callbacks: readonly DrainedCallback[]): void => {
+    for (const callback of callbacks) {
+      const { kind } = callback.receipt
+      countDrainedCallback(kind)
+      for (const forwarder of this.forwarders) {
+        forwarder.handOver(callback, kind !== 'ignored')
+      }
+    }
+  }
+}

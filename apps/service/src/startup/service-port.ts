@@ -1,0 +1,63 @@
+import 'reflect-metadata'
+import type { RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import Fastify from 'fastify'
+import type { Inbox } from '#ledger/inbox'
+import { createConnectionManager, getLocalUrl } from '#platform'
+import { CallbackGateway } from '../callbacks/callback-gateway.js'
+import { listen } from './listen.js'
+import { buildServerOptions } from './server-options.js'
+import { registerStandbyRoutes, type StandbyOptions } from './standby-routes.js'
+
+/** The service's HTTP port. Requests go to the standby routes, except while the application is attached. */
+export interface ServicePort {
+  readonly gateway: CallbackGateway
+  /** Starts listening, unless the port is already open, and returns the URL. */
+  listen(): Promise<string>
+  attachApplication(listener: RequestListener): void
+  /** Returns to the standby routes, and waits for the requests in flight. */
+  detachApplication(timeoutMs: number): Promise<void>
+  /** Stops accepting connections and waits for the requests in flight. Connections still open after `timeoutMs` are destroyed. */
+  close(timeoutMs: number): Promise<void>
+}
+
+/** @param initialState Explains to clients why the application is not available. */
+export const createServicePort = async (
+  options: Omit<StandbyOptions, 'gateway'>,
+  inbox: Inbox,
+  initialState: string,
+): Promise<ServicePort> => {
+  const { settings, logger } = options
+  const gateway = new CallbackGateway(settings, inbox, logger)
+  const connections = createConnectionManager()
+  let application: RequestListener | undefined
+  let state = initialState
+  const standby = Fastify({
+    ...buildServerOptions(settings),
+    serverFactory: (standbyListener, serverOptions) =>
+      connections.serverFactory((request, response) => (application ?? standbyListener)(request, response), serverOptions),
+  })
+  await registerStandbyRoutes(standby, { ...options, gateway }, () => state)
+
+  let closeExtraSockets: (() => Promise<void>) | undefined
+  return {
+    gateway,
+    listen: async () => {
+      closeExtraSockets ??= await listen(standby, settings.port, settings.host)
+      const { address, port } = standby.server.address() as AddressInfo
+      return getLocalUrl(address, port)
+    },
+    attachApplication: (listener) => {
+      application = listener
+    },
+    detachApplication: (timeoutMs) => {
+      application = undefined
+      state = 'The service is stopping.'
+      return connections.waitForRequests(timeoutMs)
+    },
+    close: async (timeoutMs) => {
+      const finishClosing = connections.close(timeoutMs)
+      await Promise.all([standby.close(), closeExtraSockets?.()]).finally(finishClosing)
+    },
+  }
+}

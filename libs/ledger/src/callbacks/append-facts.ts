@@ -1,0 +1,133 @@
+import type { EventStore } from '#store'
+import type { CallbackRoomEvent } from '#live-engine'
+import {
+  decideVendorEvents,
+  getRequestedFields,
+  isRemovedByRetention,
+  needsReconciliation,
+  maxVendorClockLeadMs,
+  needsRepeatReconciliation,
+  toRoomStreamName,
+  type RoomState,
+} from '#room'
+import type { RoomLedger } from '../room-ledger.js'
+import type { CallbackReceipt } from './receipt.js'
+
+export interface FactAppenderDeps {
+  readonly ledger: RoomLedger
+  /** Schedules a reconciliation check. Called when the room's state is uncertain after a callback. */
+  readonly scheduleReconcile: (roomId: string) => void
+  readonly store: EventStore
+  /** Finds duplicates of events that EventStoreDB hides, as in a truncated stream. If omitted, only the visible events are checked. */
+  readonly hiddenEvents?: HiddenEventLookup | undefined
+}
+
+/** Looks up events that are no longer readable in a room's stream, for example because the stream was deleted or truncated. */
+export interface HiddenEventLookup {
+  /** Returns true if the stream may have hidden events. This function is called for every callback, so it must be fast. */
+  readonly isRestricted: (stream: string) => boolean
+  /** Returns the subset of the given event IDs that have ever been recorded. */
+  readonly findRecorded: (eventIds: readonly string[]) => Promise<ReadonlySet<string>>
+}
+
+/** Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback. */
+export const appendFacts = async (
+  deps: FactAppenderDeps,
+  facts: readonly CallbackRoomEvent[],
+  recordedIds?: ReadonlySet<string>,
+): Promise<readonly CallbackReceipt[]> => {
+  const { ledger, store, scheduleReconcile, hiddenEvents } = deps
+  const { roomId } = facts[0]!.fact.data
+  const mayHideEvents = ({ firstRevision }: RoomState): boolean =>
+    hiddenEvents !== undefined && (firstRevision > 0 || hiddenEvents.isRestricted(toRoomStreamName(roomId)))
+  let duplicates: ReadonlySet<CallbackRoomEvent> = new Set()
+  const {
+    result: eventsByFact,
+    state,
+    appended,
+    position,
+  } = await ledger.record(
+    roomId,
+    (current) => {
+      // The room's state omits deleted and truncated events, so it cannot be used to detect a duplicate of one. Look up the event IDs
+      // before writing anything.
+      if (!recordedIds && mayHideEvents(current)) {
+        return { events: [], result: undefined }
+      }
+      const newFacts = facts.filter((fact) => !duplicates.has(fact) && !recordedIds?.has(fact.id))
+      const events = decideVendorEvents(current, newFacts)
+      return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
+    },
+    {
+      // There is no need to check which instance wrote the event, because it is stored only once either way.
+      verifyAuthor: false,
+      // A newly created room usually has no stream yet.
+      isNew: facts[0]!.fact.type === 'RoomCreated',
+      mayGuess: true,
+      beforeFullLoad: async () => {
+        duplicates = await findRecentDuplicates(store, toRoomStreamName(roomId), facts)
+        return duplicates.size > 0
+      },
+    },
+  )
+  if (!eventsByFact) {
+    return appendFacts(deps, facts, await hiddenEvents!.findRecorded(facts.map(({ id }) => id)))
+  }
+  if (appended.length > 0 && needsCheck(state, appended)) {
+    scheduleReconcile(roomId)
+  }
+  return facts.map((fact) => {
+    const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
+    if (!written) {
+      return { kind: isRemovedByRetention(state, fact.occurredAt) ? 'ignored' : 'duplicate' }
+    }
+    const { operationId, occurredAt, timeSource } = written.metadata
+    return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }
+  })
+}
+
+/** The maximum number of recent events to search for duplicates. */
+const maxReadBack = 2000
+
+/** Finds the duplicates that can be detected without loading the room's full history. */
+const findRecentDuplicates = async (
+  store: EventStore,
+  stream: string,
+  facts: readonly CallbackRoomEvent[],
+): Promise<ReadonlySet<CallbackRoomEvent>> => {
+  const { hasEvent } = store
+  if (hasEvent) {
+    return new Set(facts.filter(({ id }) => hasEvent(stream, id)))
+  }
+  // An event cannot have been stored much earlier than it occurred, so stop searching backward at the earliest `occurredAt`, minus an
+  // allowance for clock skew.
+  const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
+  const missing = new Set(facts.map(({ id }) => id))
+  for await (const { id, metadata, foreign } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
+    if (foreign !== undefined) {
+      continue
+    }
+    missing.delete(id)
+    if (missing.size === 0 || Date.parse(String(metadata['recordedAt'])) < since) {
+      break
+    }
+  }
+  return new Set(facts.filter(({ id }) => !missing.has(id)))
+}
+
+const needsCheck = (state: RoomState, appended: readonly string[]): boolean =>
+  needsReconciliation(state) ||
+  hasUnconfirmedCreateFields(state, appended) ||
+  (state.facts.some(({ type }) => type === 'RoomObserved') && appended.some((id) => needsRepeatReconciliation(state, id)))
+
+/**
+ * Returns true if a callback has just confirmed a room's creation but omitted some of the requested fields. For example, the creation
+ * callback never includes `activityStatus`.
+ */
+const hasUnconfirmedCreateFields = ({ operations }: RoomState, appended: readonly string[]): boolean =>
+  operations.some(
+    (operation) =>
+      operation.kind === 'create-room' &&
+      appended.includes(operation.confirmation?.eventId ?? '') &&
+      getRequestedFields(operation).some((field) => !operation.seen.includes(field)),
+  )

@@ -1,0 +1,49 @@
+import { isRemovedByRetention, toOnAirStreamName } from '#room'
+import type { HiddenEventLookup } from '../callbacks/append-facts.js'
+import type { CallbackReceipt } from '../callbacks/receipt.js'
+import type { RoomLedger } from '../room-ledger.js'
+import { removeRecordedReports } from './hidden-duplicates.js'
+import { decideOnAirEvents, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'
+
+export interface OnAirAppenderDeps {
+  readonly ledger: RoomLedger
+  readonly streams: OnAirStreamStore
+  readonly hiddenEvents?: HiddenEventLookup | undefined
+}
+
+/** Stores the events for one room's seat and member callbacks in order, in a single append. Returns one receipt per callback. */
+export const appendOnAirEvents = async (
+  deps: OnAirAppenderDeps,
+  callbacks: readonly ValidOnAirCallback[],
+): Promise<readonly CallbackReceipt[]> => {
+  const { roomId } = callbacks[0]!.data
+  const room = await deps.ledger.loadCurrent(roomId)
+  const recordable = callbacks.filter(({ occurredAt }) => !isRemovedByRetention(room, occurredAt))
+  const receipts = new Map<ValidOnAirCallback, CallbackReceipt>()
+  if (recordable.length > 0) {
+    const { written, position } = await appendNewReports(deps, roomId, recordable)
+    for (const [index, callback] of recordable.entries()) {
+      const occurredAt = callback.timeSource === 'received' ? undefined : callback.occurredAt
+      receipts.set(callback, written[index] ? { kind: 'recorded', position, occurredAt } : { kind: 'duplicate' })
+    }
+  }
+  return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'ignored' })
+}
+
+const appendNewReports = async (
+  { streams, hiddenEvents }: OnAirAppenderDeps,
+  roomId: string,
+  callbacks: readonly ValidOnAirCallback[],
+): ReturnType<OnAirStreamStore['append']> => {
+  // Duplicates are normally detected from the events in the stream. If some events were deleted or truncated, the first attempt writes
+  // nothing, and the second attempt first removes the duplicates by event ID.
+  const result = await streams.append(roomId, (state) => {
+    const mayHideEvents = hiddenEvents && (state.hasMissingEvents || hiddenEvents.isRestricted(toOnAirStreamName(roomId)))
+    return mayHideEvents ? [] : decideOnAirEvents(state, callbacks)
+  })
+  if (!hiddenEvents || result.written.length > 0) {
+    return result
+  }
+  const newReports = await removeRecordedReports(hiddenEvents, callbacks)
+  return streams.append(roomId, (state) => decideOnAirEvents(state, newReports))
+}

@@ -1,0 +1,12 @@
+import type { RoomState } from '#room'
+
+/** The result of a seat check. `unanswered` means that the vendor did not return the seats. `skipped` means that no request was sent. */
+export type SeatCheckOutcome = 'changed' | 'unchanged' | 'unanswered' | 'skipped'
+
+/** Compares a room's seats with the vendor's, after the room itself has been reconciled. */
+export interface SeatCheck {
+  /** Checks the seats as part of a reconciliation check that a client requested. */
+  check(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
+  /** Checks the seats as part of the drift scan. It skips rooms without an occupied seat, and calls the vendor at low priority. */
+  checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
+}
