@@ -51,6 +51,8 @@ const guardedLookupAsync: Lookup = async (name, ...rest) => {
   }
   return originalLookupAsync(name, ...rest)
 }
+/** gRPC also asks for a TXT record of each host name, and that query does not go through `lookup`. */
+const guardedResolveTxt = (name: string): Promise<never> => Promise.reject(createNotFoundError(name))
 Object.assign(dns, { lookup: guardedLookup })
-Object.assign(dns.promises, { lookup: guardedLookupAsync })
+Object.assign(dns.promises, { lookup: guardedLookupAsync, resolveTxt: guardedResolveTxt })
 syncBuiltinESMExports()

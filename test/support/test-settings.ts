@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ensureTestSigningKey, testLedgerOrigin } from './audit-key.js'
 import { allScopes, buildKeyEntry } from './keys-file.js'
+import { closedAddress } from './unreachable.js'
 
 /** The vendor application that all tests use. */
 export const sdkAppId = 1400000000
@@ -14,7 +15,7 @@ export const token = 'a-callback-token'
  * disabled, because tests send callbacks for rooms that the vendor does not have, and the scan would record that as drift.
  * @param vendorUrl the vendor's base URL. The default is unreachable.
  */
-export const buildTestSettings = (directory: string, vendorUrl = 'http://127.0.0.1:9') => ({
+export const buildTestSettings = (directory: string, vendorUrl = `http://${closedAddress}`) => ({
   PORT: '0',
   DATA_DIR: directory,
   AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey(),

@@ -8,6 +8,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 import { adminAccount, createApiCaller, sdkAppId, secretKey, buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { serve, type Program } from '../../../test/support/program.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 let directory: string
 let sandbox: Sandbox
@@ -104,8 +105,8 @@ describe('room-ledger adopt while the service is stopped', () => {
   it.each([
     [['rooms.txt', '--public'], 'but not both'],
     [['missing.txt'], 'missing.txt cannot be read (ENOENT)'],
-    [['--public', '--service', 'http://127.0.0.1:9'], 'must be used together'],
-    [['--public', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
+    [['--public', '--service', `http://${closedAddress}`], 'must be used together'],
+    [['--public', '--service', `http://${closedAddress}`, '--key-file', 'keys.json'], 'must contain only the secret'],
   ])('explains the error when it is given the invalid arguments %j', async (args, message) => {
     const { code, stdout, stderr } = await run(...args)
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining(message)])

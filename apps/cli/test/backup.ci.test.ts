@@ -17,6 +17,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { startService } from '../../../test/support/sandbox.js'
 import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 describe('the CLI, when backing up or restoring a ledger', () => {
   let directory: string
@@ -72,13 +73,13 @@ describe('the CLI, when backing up or restoring a ledger', () => {
   })
 
   it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB', async (command) => {
-    const result = await run([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' })
+    const result = await run([command, 'backup'], { EVENT_STORE_URL: `esdb://${closedAddress}?tls=false` })
 
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
   })
 
   it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB and no other setting', async (command) => {
-    const result = await callProgram([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' }, directory)
+    const result = await callProgram([command, 'backup'], { EVENT_STORE_URL: `esdb://${closedAddress}?tls=false` }, directory)
 
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
   })

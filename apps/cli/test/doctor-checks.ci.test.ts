@@ -18,6 +18,7 @@ import { checkApiKeys, checkAuditKey, checkDataDir } from '../src/doctor/check-f
 import { checkEventStore } from '../src/doctor/check-store.js'
 import { checkClock, checkVendor, compareClocks } from '../src/doctor/check-vendor.js'
 import { formatFinding } from '../src/doctor/finding.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 let directory: string
@@ -29,7 +30,7 @@ const createSettings = (overrides: Record<string, string> = {}) =>
     PORT: '0',
     DATA_DIR: directory,
     EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
-    LIVE_BASE_URL: 'http://127.0.0.1:9',
+    LIVE_BASE_URL: `http://${closedAddress}`,
     LIVE_SDK_APP_ID: '1400000000',
     LIVE_ADMIN_ACCOUNT: 'administrator',
     LIVE_SECRET_KEY: secretKey,
@@ -90,7 +91,7 @@ describe("the doctor's vendor check", () => {
     await setFaults({ http502: 1 })
     expect(await check()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/^LIVE_BASE_URL.*HTTP 502/) })
     await setFaults({})
-    expect(await check({ LIVE_BASE_URL: 'http://127.0.0.1:9' })).toMatchObject({
+    expect(await check({ LIVE_BASE_URL: `http://${closedAddress}` })).toMatchObject({
       verdict: 'fix',
       message: expect.stringMatching(/cannot connect/),
     })
@@ -246,7 +247,7 @@ describe("the doctor's EventStoreDB check", () => {
       verdict: 'fix',
       message: expect.stringMatching(/^EVENT_STORE_URL: (?!EVENT).*\$admins/),
     })
-    const findings = await checkEventStore(createSettings({ EVENT_STORE_URL: 'esdb://admin:hidden@127.0.0.1:9?tls=false' }))
+    const findings = await checkEventStore(createSettings({ EVENT_STORE_URL: `esdb://admin:hidden@${closedAddress}?tls=false` }))
     expect(findings).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/^EVENT_STORE_URL/) }, { verdict: 'skip' }])
     expect(JSON.stringify(findings)).not.toContain('hidden')
   })

@@ -7,6 +7,7 @@ import { registerSigningKey, formatCheckpoint, emptyRoot, createKeyFile, openChe
 import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 const origin = 'ledger.test/1'
 const now = () => '2026-01-01T00:00:00.000Z'
@@ -67,7 +68,7 @@ describe("the doctor's signing check", () => {
     expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(createKeyFile(join(directory, 'foreign.pem')), 1))
     expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/from another ledger/) })
-    expect((await check(file, 'https://127.0.0.1:9/x'))[1]).toMatchObject({
+    expect((await check(file, `https://${closedAddress}/x`))[1]).toMatchObject({
       verdict: 'fix',
       message: expect.stringMatching(/did not respond/),
     })

@@ -9,6 +9,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/program.js'
 import { adminAccount, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../../test/support/test-settings.js'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 describe('the CLI, when exporting or verifying a ledger', () => {
   let directory: string
@@ -241,7 +242,7 @@ describe('the CLI, when exporting or verifying a ledger', () => {
   })
 
   it('creates no output file if the service is unreachable', async () => {
-    const { code, stderr } = await run(['export', '--url', 'http://127.0.0.1:9', '--key-env', 'KEY', '--out', pathTo('none.ndjson')], {
+    const { code, stderr } = await run(['export', '--url', `http://${closedAddress}`, '--key-env', 'KEY', '--out', pathTo('none.ndjson')], {
       KEY: secret,
     })
     expect([code, stderr]).toEqual([1, expect.stringContaining('no response from')])
@@ -260,9 +261,9 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     ['an unknown option', ['verify', 'all.ndjson', '--key', 'key.vkey', '--fast']],
     ['no --url', ['export', '--out', 'x', '--key-file', 'secret']],
     ['an invalid URL', ['export', '--out', 'x', '--key-file', 'secret', '--url', 'here']],
-    ['no API key', ['export', '--out', 'x', '--url', 'http://127.0.0.1:9']],
-    ['an output file that already exists', ['export', '--out', 'all.ndjson', '--url', 'http://127.0.0.1:9', '--key-file', 'secret']],
-    ['an unknown format', ['export', '--out', 'x', '--url', 'http://127.0.0.1:9', '--key-file', 'secret', '--format', 'pdf']],
+    ['no API key', ['export', '--out', 'x', '--url', `http://${closedAddress}`]],
+    ['an output file that already exists', ['export', '--out', 'all.ndjson', '--url', `http://${closedAddress}`, '--key-file', 'secret']],
+    ['an unknown format', ['export', '--out', 'x', '--url', `http://${closedAddress}`, '--key-file', 'secret', '--format', 'pdf']],
   ])('exits with code 2 and a one-line error for %s', async (_, args) => {
     const { code, stdout, stderr } = await run(args)
     expect([code, stdout]).toEqual([2, ''])

@@ -12,6 +12,7 @@ import { startService } from '../../../test/support/sandbox.js'
 import { createApiCaller, secretKey, buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/program.js'
 import { readStoreEvents } from '../../../test/support/test-store.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 const startedAt = Date.parse('2026-03-01T10:00:00.000Z')
 let directory: string
@@ -199,9 +200,9 @@ describe('importing while the service is stopped', () => {
     [['.'], 'is a directory'],
     [['past.zip'], 'is compressed. Decompress it first: unzip -p past.zip > past.zip.ndjson'],
     [['cut-off.json'], 'is truncated'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9'], 'must be used together'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'secret'], 'no response from'],
+    [['past.ndjson', '--service', `http://${closedAddress}`], 'must be used together'],
+    [['past.ndjson', '--service', `http://${closedAddress}`, '--key-file', 'keys.json'], 'must contain only the secret'],
+    [['past.ndjson', '--service', `http://${closedAddress}`, '--key-file', 'secret'], 'no response from'],
   ])('rejects the arguments %j with an explanation and does not import anything', async (args, message) => {
     writeInputFile(buildCallbackLines(1).join('\n'))
     writeFileSync(join(directory, 'past.zip'), 'PK\u0003\u0004')

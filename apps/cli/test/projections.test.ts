@@ -9,6 +9,7 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { validateProjection, projectionDefinitions, type ProjectionDefinition } from '#store/projections'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { callProgram } from '../../../test/support/call-program.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 let directory: string
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-projections-'))))
@@ -57,7 +58,7 @@ describe('room-ledger projections, when no store is available', () => {
     expect([code, stderr]).toEqual([1, 'Unknown projection "nobody". Available projections: room-history, owner-trail\n'])
   })
 
-  it.each(['postgres://admin:hidden@host/db', 'esdb://admin:hidden@127.0.0.1:1?tls=maybe', 'esdb://admin:hidden@127.0.0.1:1?tls=false'])(
+  it.each(['postgres://admin:hidden@host/db', `esdb://admin:hidden@${closedAddress}?tls=maybe`, `esdb://admin:hidden@${closedAddress}?tls=false`])(
     'reports an error that mentions EVENT_STORE_URL but not the password when the URL is %s',
     async (url) => {
       const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')

@@ -10,6 +10,7 @@ import { startHttpsTestSink } from '../../../test/support/checkpoint-sinks.js'
 import { createCertificate, type Certificate } from '../../../test/double/certificate.js'
 import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 describe('checkpoint storage in a directory', () => {
   it('stores each checkpoint in a file named after its tree size, and returns the latest checkpoint', async () => {
@@ -75,7 +76,7 @@ describe('checkpoint storage over HTTPS', () => {
 
   it.each<[string, RequestListener, RegExp]>([
     ['denies access', (_, response) => void response.writeHead(403).end('no'), /responded with 403/],
-    ['redirects', (_, response) => void response.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /responded with 302/],
+    ['redirects', (_, response) => void response.writeHead(302, { Location: `https://${closedAddress}/` }).end(), /responded with 302/],
     ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
     ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
   ])('fails if the server %s, and does not reveal the password or query string', async (_, listener, expectedMessage) => {

@@ -9,6 +9,7 @@ import { eventually } from '../../support/eventually.js'
 import { serve, waitForUrl, type Program } from '../../support/program.js'
 import { writeKey } from '../../support/test-settings.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
+import { closedAddress, unknownHost } from '../../support/unreachable.js'
 
 /** The longest time from the start of the process to its exit, in milliseconds, including module loading. */
 const maxRunTimeMs = 60_000
@@ -86,7 +87,7 @@ describe('a service that starts with an unusable EventStoreDB', () => {
       DATA_DIR: cwd,
       EVENT_STORE_URL: withHostName(url),
       AUDIT_SIGNING_KEY_FILE: ensureTestSigningKey(),
-      LIVE_BASE_URL: 'http://127.0.0.1:1',
+      LIVE_BASE_URL: `http://${closedAddress}`,
       LIVE_SDK_APP_ID: String(sdkAppId),
       LIVE_ADMIN_ACCOUNT: adminAccount,
       LIVE_SECRET_KEY: secretKey,
@@ -151,7 +152,7 @@ describe('a service that starts with an unusable EventStoreDB', () => {
     },
     {
       name: 'an unknown host',
-      url: () => buildUrl('nobody.invalid:2113?tls=true'),
+      url: () => buildUrl(`${unknownHost}:2113?tls=true`),
       code: 78,
       remedy: /host name could not be resolved/,
       waits: true,

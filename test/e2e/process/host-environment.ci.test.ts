@@ -10,6 +10,7 @@ import { eventually } from '../../support/eventually.js'
 import { buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { type Program } from '../../support/program.js'
 import { setUpServiceProcesses } from '../../support/service-processes.js'
+import { unknownHost } from '../../support/unreachable.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 const parseReportedVariables = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
@@ -21,7 +22,7 @@ describe('the service, when checking settings against the file system and networ
     await writeFile(keyFile, 'no key')
     const program = start({
       ...buildTestSettings(getDirectory()),
-      HOST: 'no-such-host.invalid',
+      HOST: unknownHost,
       API_KEYS_FILE: join(getDirectory(), 'none.json'),
       AUDIT_SIGNING_KEY_FILE: keyFile,
       AUDIT_CHECKPOINT_SINK: join(file, 'sink'),
@@ -76,7 +77,7 @@ describe('the service, when checking settings against the file system and networ
   it('reports invalid settings before it starts a sandbox', async () => {
     const file = join(getDirectory(), 'file')
     await writeFile(file, '')
-    const program = start({ HOST: 'no-such-host.invalid', PORT: '0', DATA_DIR: join(file, 'data') })
+    const program = start({ HOST: unknownHost, PORT: '0', DATA_DIR: join(file, 'data') })
     expect(await program.ended).toMatchObject({ code: 78 })
     expect(parseReportedVariables(program).toSorted()).toEqual(['AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL', 'HOST'])
     expect(await readdir(getDirectory())).toEqual(['file'])

@@ -6,6 +6,7 @@ import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { buildTestSettings, writeKey } from '../test-settings.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../world.js'
 import { createRelay, type Relay } from './relay.js'
+import { closedAddress } from '../unreachable.js'
 
 /** The environment for the service instances in a chaos test: a vendor sandbox, recording proxies in both directions, and an API key. */
 export interface ChaosEnvironment {
@@ -32,7 +33,7 @@ export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: n
   const { secret } = await writeKey(directory)
   const instances: string[] = []
   let requestCount = 0
-  const nextInstanceUrl = (): string => instances[(requestCount += 1) % instances.length] ?? 'http://127.0.0.1:9'
+  const nextInstanceUrl = (): string => instances[(requestCount += 1) % instances.length] ?? `http://${closedAddress}`
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0, rateLimit: 10_000 })
   await sandbox.listen(0)
   const vendorCalls = await createRelay(() => sandbox.url)

@@ -7,11 +7,12 @@ import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { expectWithin } from '../store-fixture.js'
 import { InvalidConnectionStringError, openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
+import { closedAddress, unknownHost } from '../../../../test/support/unreachable.js'
 
 // These tests run concurrently, because each one waits for the whole startup retry budget.
 describe.concurrent('opening a connection to EventStoreDB', () => {
   it('throws StoreUnavailableError if nothing listens on the port', async () => {
-    const opening = openEsdbStoreWithoutProjections({ connectionString: 'esdb://127.0.0.1:1?tls=false' })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: `esdb://${closedAddress}?tls=false` })
     await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
   })
 
@@ -46,7 +47,7 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     ['a missing CA certificate', { tls: true }, (url: string) => url.replace(/&tlsCAFile=.*/, ''), /not trusted\. Set tlsCAFile/],
     ['tls=false on a server that uses TLS', { tls: true }, (url: string) => url.replace(/tls=.*/, 'tls=false'), /Check host, port, tls/],
     ['tls=true on a server without TLS', {}, (url: string) => url.replace('tls=false', 'tls=true'), /needs tls=false/],
-    ['an unresolvable host name', {}, (url: string) => url.replace('127.0.0.1', 'nobody.invalid'), /host name could not be resolved/],
+    ['an unresolvable host name', {}, (url: string) => url.replace('127.0.0.1', unknownHost), /host name could not be resolved/],
   ])('explains how to fix a connection string with %s', async (_, options, changeUrl, message) => {
     const double = await startDouble(options)
     const opening = openEsdbStoreWithoutProjections({ connectionString: changeUrl(double.url), retryForMs: 1_000 })
