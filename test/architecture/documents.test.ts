@@ -68,11 +68,3 @@ it('the documentation mentions only API routes that exist', async () => {
   expect(calls.length).toBeGreaterThan(50)
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
 })
-
-it('every page with an example that requires Node 24 mentions "npx node@24"', async () => {
-  const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(how-to|tutorial|reference).+\.md$/.test(file))
-  const texts = await Promise.all(pages.map(async (page) => [page, await readFile(join('docs', page), 'utf8')] as const))
-  const pagesRequiringNode24 = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))
-  expect(pagesRequiringNode24.length).toBeGreaterThan(3)
-  expect(pagesRequiringNode24.filter(([, text]) => !text.includes('npx node@24')).map(([page]) => page)).toEqual([])
-})

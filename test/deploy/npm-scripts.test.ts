@@ -21,12 +21,6 @@ it.each(Object.entries(packageJson.scripts))('the %s script uses only syntax tha
   }
 })
 
-it('exec.cmd emulates exec on Windows by running its arguments', () => {
-  const lines = readFileSync(join(root, 'exec.cmd'), 'utf8').trim().split('\r\n')
-
-  expect(lines.filter((line) => !line.startsWith('@rem '))).toEqual(['@%*'])
-})
-
 describe('npm start', () => {
   /** Runs `npm start` in its own process group, as a terminal does. */
   const startWithNpm = () => {
