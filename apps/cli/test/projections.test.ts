@@ -58,15 +58,16 @@ describe('room-ledger projections, when no store is available', () => {
     expect([code, stderr]).toEqual([1, 'Unknown projection "nobody". Available projections: room-history, owner-trail\n'])
   })
 
-  it.each(['postgres://admin:hidden@host/db', `esdb://admin:hidden@${closedAddress}?tls=maybe`, `esdb://admin:hidden@${closedAddress}?tls=false`])(
-    'reports an error that mentions EVENT_STORE_URL but not the password when the URL is %s',
-    async (url) => {
-      const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')
-      expect([code, stdout]).toEqual([1, ''])
-      expect(stderr).toMatch(/EVENT_STORE_URL/)
-      expect(stderr).not.toMatch(/hidden/)
-    },
-  )
+  it.each([
+    'postgres://admin:hidden@host/db',
+    `esdb://admin:hidden@${closedAddress}?tls=maybe`,
+    `esdb://admin:hidden@${closedAddress}?tls=false`,
+  ])('reports an error that mentions EVENT_STORE_URL but not the password when the URL is %s', async (url) => {
+    const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')
+    expect([code, stdout]).toEqual([1, ''])
+    expect(stderr).toMatch(/EVENT_STORE_URL/)
+    expect(stderr).not.toMatch(/hidden/)
+  })
 })
 
 describe('room-ledger projections on SQLite', () => {

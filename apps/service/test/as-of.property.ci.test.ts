@@ -137,7 +137,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same ownership periods as the reference model, including uncertain ones', async () => {
-    const handler = new ListOwnershipsHandler(roomIndex, ledger, readConsistencyStub)
+    const handler = new ListOwnershipsHandler(roomIndex, ledger)
     const readAll = async (account: string, params: PointInTimeFilter) => {
       const items: object[] = []
       let cursor: string | null = null

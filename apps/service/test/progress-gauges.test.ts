@@ -32,6 +32,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
         return status()
       },
     } as unknown as Projections,
+    { findStuckLocation: () => undefined } as never,
   ).onModuleInit()
   const app = Fastify()
   app.get('/metrics', () => new MetricsController().getMetrics())

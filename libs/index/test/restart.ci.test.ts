@@ -69,22 +69,25 @@ describe('a reopened index', () => {
     await roomIndex.stop()
   })
 
-  it('does not scan the log if the stream of the last indexed event was deleted', async () => {
-    const { store, file } = await buildIndex()
-    const readAll = vi.fn<EventStore['readAll']>(store.readAll)
-    const restrictedStore: EventStore = {
-      ...store,
-      readAll,
-      readStream: (stream, options) => store.readStream(stream === 'room-r3' ? 'room-none' : stream, options),
-      inspectStream: async () => ({ restriction: 'deleted', firstRevision: -1 }),
-    }
+  it.each(['soft-deleted', 'hard-deleted'] as const)(
+    'does not scan the log if the stream of the last indexed event is %s',
+    async (restriction) => {
+      const { store, file } = await buildIndex()
+      const readAll = vi.fn<EventStore['readAll']>(store.readAll)
+      const restrictedStore: EventStore = {
+        ...store,
+        readAll,
+        readStream: (stream, options) => store.readStream(stream === 'room-r3' ? 'room-none' : stream, options),
+        inspectStream: async () => ({ restriction, firstRevision: -1 }),
+      }
 
-    const roomIndex = await openRoomIndex({ file, store: restrictedStore, logger: collectMessages([]) })
+      const roomIndex = await openRoomIndex({ file, store: restrictedStore, logger: collectMessages([]) })
 
-    expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
-    expect(readAll).not.toHaveBeenCalled()
-    await roomIndex.stop()
-  })
+      expect(listRoomIds(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+      expect(readAll).not.toHaveBeenCalled()
+      await roomIndex.stop()
+    },
+  )
 
   const createOtherStore = async (ids: string[]): Promise<EventStore> => {
     const store = await openTempStore()

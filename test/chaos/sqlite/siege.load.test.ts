@@ -9,7 +9,7 @@ const { maxMb, extraTimeoutMs, ...size } = sized({
 })
 
 it(
-  `the service handles callbacks and health checks without data loss under ${size.connections} abusive connections for ${seconds} seconds`,
+  `the service loses no callback and keeps its memory bounded under ${size.connections} abusive connections for ${seconds} seconds`,
   async () => {
     const { violations, figures, peakMb } = await runSiegeScenario({ seconds, ...size })
     console.log(`siege, ${seconds} seconds:`, JSON.stringify(figures))
