@@ -32,6 +32,12 @@ export const enrichOpenApiOperation = (
   const { parameters = [], requestBody } = operation
   const isPublic = operation.security === undefined
   const parameterNames = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
+  for (const parameter of parameters) {
+    // Nest adds a `type` to a parameter that is either a string or an array, which would contradict its alternatives.
+    if ('schema' in parameter && parameter.schema && 'oneOf' in parameter.schema) {
+      parameter.schema = { oneOf: parameter.schema.oneOf }
+    }
+  }
   operation.security ??= []
   operation.parameters = [
     ...parameters.filter(

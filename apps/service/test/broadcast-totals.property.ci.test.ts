@@ -9,13 +9,12 @@ import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/re
 import { scaleCaseCount, isFullTestRun } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { BroadcastTotals, RoomIndex } from '#index'
-import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
+import { replayOnAirEvents, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
 import {
   SummarizeBroadcastsHandler,
   SummarizeBroadcastsQuery,
   type BroadcastSummaryOptions,
 } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
-import { readConsistencyStub } from './read-consistency-stub.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
@@ -53,7 +52,7 @@ const queries = fc.record({
     fc.tuple(moment, moment).filter(([from, to]) => from < to),
     { nil: undefined },
   ),
-  owner: fc.option(fc.constantFrom('anna', 'ben', 'eve', 'nobody'), { freq: 2, nil: undefined }),
+  owner: fc.option(fc.subarray(['anna', 'ben', 'eve', 'nobody'], { minLength: 1, maxLength: 2 }), { freq: 2, nil: undefined }),
 })
 
 const onAirEvents = arbitraryOnAirEvents(fc.integer({ min: -10, max: 200 }).map((step) => start + (step * hour) / 4))
@@ -100,15 +99,26 @@ describe('the broadcast summary', () => {
             writeOnAirEvents(db, writer, roomId, onAir.slice(5))
           }
           const rows = rooms.flatMap(({ roomId, facts, onAir }) =>
-            referenceBroadcasts(facts).map((row) => {
-              const spans = buildOnAirPeriods(row, onAir)?.map(getKnownOnAirInterval)
-              return { roomId, ...row, onAir: spans?.map(({ account, from, to }) => ({ account, since: from, until: to ?? now })) ?? null }
+            referenceBroadcasts(facts).map((row, index, lives) => {
+              const previousEnd = lives[index - 1]?.endedAt ?? lives[index - 1]?.endedWithin?.by
+              const { periods, warnings } = replayOnAirEvents(
+                { ...row, previousEnd },
+                onAir,
+                row.owners.flatMap(({ account }) => account ?? []),
+              )
+              const spans = periods?.map(getKnownOnAirInterval)
+              return {
+                roomId,
+                ...row,
+                hasWarnings: warnings.length > 0,
+                onAir: spans?.map(({ account, from, to }) => ({ account, since: from, until: to ?? now })) ?? null,
+              }
             }),
           )
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) =>
             finishCalculation(reader.sumBroadcasts(...query))
           const roomIndex = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
-          const handler = new SummarizeBroadcastsHandler(roomIndex as unknown as RoomIndex, readConsistencyStub)
+          const handler = new SummarizeBroadcastsHandler(roomIndex as unknown as RoomIndex)
           for (const { by, zone, period, owner, minSeconds } of summaryQueries) {
             const [from, to] = period ?? [0, Infinity]
             const options = {

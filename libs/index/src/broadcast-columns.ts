@@ -1,5 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { KnownOwnerPeriod } from '#room'
+import { BroadcastCalendar } from './broadcast-calendar.js'
+import type { AnyOf } from './paging.js'
 
 /** A period in which an account owned a room or was on air. `account` is the ID of an interned string. `to` is NaN until the period ends. */
 export interface AccountPeriod {
@@ -31,6 +33,7 @@ const columnTypes = {
   hasTotals: Uint8Array,
   isUncertain: Uint8Array,
   recorded: Float64Array,
+  hasOnAirWarnings: Uint8Array,
   /** 1 if the broadcast has separate ownership periods (see `ownersOf`). This column exists only in memory. */
   isShared: Uint8Array,
   /** 1 if seats were recorded for the broadcast (see `onAirOf`). This column exists only in memory. */
@@ -48,7 +51,7 @@ const loadBatchSize = 200
 
 /**
  * Caches the numeric data of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few
- * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses 110 bytes.
+ * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses about 130 bytes.
  */
 export const createBroadcastColumns = (db: DatabaseSync) => {
   const columns = allocateColumns(1024)
@@ -56,6 +59,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
   const stringIds = new Map<string | null, number>()
   const owners = new Map<number, readonly AccountPeriod[]>()
   const onAir = new Map<number, readonly AccountPeriod[]>()
+  const calendar = new BroadcastCalendar()
   const selectChanges = db.prepare('SELECT * FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?')
   selectChanges.setReturnArrays(true)
   let lastChange = 0
@@ -92,10 +96,16 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     while (broadcast >= columns.life.length) {
       grow()
     }
+    if (columns.life[broadcast] !== 0) {
+      calendar.remove(broadcast, columns.latest[broadcast]!)
+    }
     for (let index = 0; index < storedColumnNames.length; index += 1) {
       const name = storedColumnNames[index]!
       const value = values[index]
       columns[name][broadcast] = isStringColumn[index] ? intern(value as string | null) : ((value as number | null) ?? NaN)
+    }
+    if (columns.life[broadcast] !== 0) {
+      calendar.add(broadcast, columns.earliest[broadcast]!, columns.latest[broadcast]!)
     }
     columns.isShared[broadcast] = Number(ownersJson !== null)
     columns.hasOnAir[broadcast] = Number(onAirJson !== null)
@@ -114,6 +124,10 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     /** The interned strings, indexed by ID. */
     strings: strings as readonly (string | null)[],
     findStringId: (text: string): number | undefined => stringIds.get(text),
+    /** Returns the IDs of a filter's values. A value that appears in no broadcast has no ID, so it matches nothing. */
+    findStringIds: (anyOf: AnyOf | undefined): ReadonlySet<number> | undefined =>
+      anyOf === undefined ? undefined : new Set([anyOf].flat().flatMap((text) => stringIds.get(text) ?? [])),
+    findCandidates: (from: number, to: number): Uint32Array => calendar.findCandidates(from, to),
     /** Returns the highest broadcast number plus 1. */
     size: (): number => size,
     /** Returns the ownership periods of a broadcast, or undefined if one account (the `leader` column) owned the room throughout. */

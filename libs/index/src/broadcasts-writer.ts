@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import {
   buildBroadcasts,
-  buildOnAirPeriods,
+  replayOnAirEvents,
   getKnownOnAirInterval,
   maxTimestamp,
   getEarliestBroadcastEnd,
@@ -25,7 +25,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   )
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures
-     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const markFiguresDeleted = db.prepare(
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
@@ -40,20 +40,30 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const updateRecordedAt = db.prepare(
     'UPDATE broadcast_figures SET change = (SELECT max(change) + 1 FROM broadcast_figures), recorded_ms = ? WHERE broadcast = ?',
   )
+  const selectLatestEnd = db.prepare(
+    'SELECT latest_ms FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND broadcasts.life = ?',
+  )
   const onAirEvents = createOnAirEventTable(db)
+
+  /** Reads the end from the table, because a room's snapshot does not contain its earlier broadcasts. */
+  const findPreviousEnd = ({ roomId, life }: StoredBroadcast): string | undefined => {
+    const endMs = selectLatestEnd.get(roomId, life - 1)?.['latest_ms']
+    return typeof endMs === 'number' ? new Date(endMs).toISOString() : undefined
+  }
 
   const addOnAirPeriods = (stored: StoredBroadcast): StoredBroadcast => {
     const events = onAirEvents.readLife(stored.roomId, stored)
-    if (events.length === 0 && !stored.onAirPeriods) {
+    if (events.length === 0 && !stored.onAirPeriods && !stored.onAirWarnings) {
       return stored
     }
-    const { onAirPeriods: _outdated, ...broadcast } = stored
-    const onAirPeriods = buildOnAirPeriods(broadcast, events)
-    if (!onAirPeriods) {
+    const { onAirPeriods: _outdatedPeriods, onAirWarnings: _outdatedWarnings, ...broadcast } = stored
+    const owners = broadcast.owners.flatMap(({ account }) => account ?? [])
+    const { periods, warnings } = replayOnAirEvents({ ...broadcast, previousEnd: findPreviousEnd(broadcast) }, events, owners)
+    if (!periods && warnings.length === 0) {
       return broadcast
     }
     const recordedAt = events.reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), broadcast.recordedAt)
-    return { ...broadcast, recordedAt, onAirPeriods }
+    return { ...broadcast, recordedAt, ...(periods && { onAirPeriods: periods }), ...(warnings.length > 0 && { onAirWarnings: warnings }) }
   }
 
   const write = (stored: StoredBroadcast): void => {
@@ -87,6 +97,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       hasTotals: Number(Object.keys(statistics ?? {}).length > 0),
       isUncertain: Number(uncertain),
       recorded: parseTime(recordedAt),
+      hasOnAirWarnings: Number(broadcast.onAirWarnings !== undefined),
     }
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }

@@ -1,10 +1,12 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { compareStrings, toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
-import type { TotalsGrouping } from './totals/totals-query.js'
-import { createTotalsCalculator, type TotalsCalculation, type TimeBucket, type TotalsFilter } from './totals/broadcast-totals.js'
+import type { TotalsOrder } from './totals/totals-order.js'
+import type { TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
+import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
+import { calculateSeries } from './totals/series.js'
 import { createTopKSelector } from './top-k.js'
-import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, type PageRequest } from './paging.js'
+import { encodePageCursor, parseViewColumn, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
@@ -15,8 +17,8 @@ export interface BroadcastFilter {
   /** Matches broadcasts that started before this time. */
   readonly to?: string | undefined
   /** Matches broadcasts that this account owned at any point. */
-  readonly owner?: string | undefined
-  readonly roomId?: string | undefined
+  readonly owner?: AnyOf | undefined
+  readonly roomId?: AnyOf | undefined
   readonly status?: 'live' | 'ended' | undefined
   readonly cause?: string | undefined
   /** Matches broadcasts that are known to have lasted at least this many seconds (`secondsAtLeast`). */
@@ -46,7 +48,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
    * @param now The current time in Unix milliseconds, used to compute the duration of broadcasts that are still live.
    */
   const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
-    const { limit, cursor, sort = '-startedAt', ...filter } = request
+    const { limit, cursor, count, sort = '-startedAt', ...filter } = request
     const listName = `broadcasts:${sort}`
     const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, 3)
     if (cursor !== undefined && !after) {
@@ -67,7 +69,11 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       ) > 0
 
     const matches = createMatcher(figures, filter, now)
-    const size = figures.size()
+    const range = toRange(filter)
+    const scannedRange = filter.status === 'live' ? { from: Infinity, to: Infinity } : range
+    const candidates = scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
+    const size = candidates?.length ?? figures.size()
+    let total = 0
     // Collect one extra item to find out whether there is another page.
     const topItems = createTopKSelector(limit + 1, compare)
     let cutoff: number | undefined
@@ -75,7 +81,11 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     let cutoffValue = NaN
     for (let step = 0; step < size; step += 1) {
       // Broadcasts are numbered roughly by start time, so scanning in sort direction finds the best candidates early.
-      const broadcast = isDescending ? size - 1 - step : step
+      const index = isDescending ? size - 1 - step : step
+      const broadcast = candidates ? candidates[index]! : index
+      if (count && matches(broadcast)) {
+        total += 1
+      }
       // Most broadcasts can be skipped just by comparing their sort value with the cutoff.
       if (isDescending ? column[broadcast]! < cutoffValue : column[broadcast]! > cutoffValue) {
         continue
@@ -91,10 +101,10 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const results = topItems.finish()
     const page = results.slice(0, limit)
     const end = page.at(-1)
-    const range = toRange(filter)
     return {
       items: page.map((broadcast) => toBroadcastView(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now, range)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
+      ...(count && { total }),
     }
   }
   return {
@@ -122,11 +132,21 @@ export const createBroadcastReader = (db: DatabaseSync) => {
      * are added to the bucket in which the broadcast ended, and are credited to the account that owned the room the longest.
      * @param buckets The time buckets, in chronological order.
      * @param now The current time in Unix milliseconds. Live broadcasts are measured up to this time.
-     * @param filter Selects one room or one owner. With an owner, only that owner's time is counted.
+     * @param filter Selects rooms or owners. With owners, only their time is counted.
      */
-    sumBroadcasts: (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsCalculation => {
+    sumBroadcasts: (
+      by: TotalsGrouping,
+      buckets: readonly TimeBucket[],
+      now: number,
+      filter: TotalsFilter & TotalsOrder = {},
+    ): TotalsCalculation => {
       loadChanges()
       return startTotals(by, buckets, now, filter)
+    },
+    /** Computes one item for each time bucket. The parameters are those of `sumBroadcasts`. */
+    calculateBroadcastSeries: (buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}) => {
+      loadChanges()
+      return calculateSeries(figures, buckets, now, filter)
     },
   }
 }
@@ -140,7 +160,7 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
 
 /** Creates a predicate that tests a broadcast against the filter. */
 const createMatcher = (
-  { columns, findStringId, ownersOf }: BroadcastColumns,
+  { columns, findStringIds, ownersOf }: BroadcastColumns,
   filter: BroadcastFilter,
   now: number,
 ): ((broadcast: number) => boolean) => {
@@ -152,10 +172,7 @@ const createMatcher = (
   const { status, minSeconds } = filter
   // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
-  // If a filter value does not occur in any broadcast, its string ID is -1, which matches nothing.
-  const [roomId, owner, causeId] = [filter.roomId, filter.owner, filter.cause].map((text) =>
-    text === undefined ? undefined : (findStringId(text) ?? -1),
-  )
+  const [roomIds, owners, causes] = [filter.roomId, filter.owner, filter.cause].map(findStringIds)
   return (broadcast) =>
     life[broadcast] !== 0 &&
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
@@ -164,9 +181,9 @@ const createMatcher = (
     !(recorded[broadcast]! < since!) &&
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&
-    (roomId === undefined || room[broadcast] === roomId) &&
-    (causeId === undefined || cause[broadcast] === causeId) &&
-    (owner === undefined ||
-      leader[broadcast] === owner ||
-      (isShared[broadcast] === 1 && ownersOf(broadcast)!.some(({ account }) => account === owner)))
+    (roomIds === undefined || roomIds.has(room[broadcast]!)) &&
+    (causes === undefined || causes.has(cause[broadcast]!)) &&
+    (owners === undefined ||
+      owners.has(leader[broadcast]!) ||
+      (isShared[broadcast] === 1 && ownersOf(broadcast)!.some(({ account }) => owners.has(account))))
 }

@@ -99,15 +99,9 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
         await yieldIfBusy()
       }
     },
-    sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => {
-      const calculation = query('sumBroadcasts')(...args)
-      let step = calculation.next()
-      while (!step.done) {
-        await yieldIfBusy()
-        step = calculation.next()
-      }
-      return step.value
-    },
+    sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => runInSteps(query('sumBroadcasts')(...args)),
+    calculateBroadcastSeries: async (...args: Parameters<IndexQueries['calculateBroadcastSeries']>) =>
+      runInSteps(query('calculateBroadcastSeries')(...args)),
     /** Recomputes all rows of a room from its events, in the background. */
     repairRoom,
     /**
@@ -128,4 +122,14 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       return readSnapshot(roomId) ?? ('empty' as const)
     },
   }
+}
+
+/** Runs a calculation to its end, and lets other requests run between its steps. */
+const runInSteps = async <Result>(calculation: Generator<void, Result>): Promise<Result> => {
+  let step = calculation.next()
+  while (!step.done) {
+    await yieldIfBusy()
+    step = calculation.next()
+  }
+  return step.value
 }

@@ -78,7 +78,7 @@ const tables = `
   CREATE TABLE broadcast_figures (
     change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, on_air TEXT, room_id TEXT, life INTEGER,
     from_ms, to_ms, earliest_ms, latest_ms, seconds, cause TEXT, leader TEXT,
-    viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms
+    viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
   );
   CREATE TABLE on_air_events (
     room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, PRIMARY KEY (room_id, occurred_at, event_id)
@@ -141,7 +141,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 24, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 25, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

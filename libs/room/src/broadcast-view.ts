@@ -12,7 +12,11 @@ export const idleTimeoutCause = 'DestroyBySystem'
  * @param now The current time in Unix milliseconds. The duration of a live broadcast is measured up to this time.
  * @param range If set, the result includes `secondsInRange` and `totalsInRange`. Use `-Infinity` or `Infinity` for an unbounded side.
  */
-export const toBroadcastView = ({ onAirPeriods, ...stored }: StoredBroadcast, now: number, range?: Interval): Broadcast => {
+export const toBroadcastView = (
+  { onAirPeriods, onAirWarnings = [], ...stored }: StoredBroadcast,
+  now: number,
+  range?: Interval,
+): Broadcast => {
   const start = getLatestBroadcastStart(stored)
   const end = getEarliestBroadcastEnd(stored) ?? now
   const broadcast = {
@@ -20,6 +24,7 @@ export const toBroadcastView = ({ onAirPeriods, ...stored }: StoredBroadcast, no
     secondsAtLeast: Math.max(0, end - start) / 1000,
     includesIdleTime: stored.cause === idleTimeoutCause,
     ...sumOnAirTime(onAirPeriods, now),
+    onAirWarnings,
   }
   if (!range) {
     return broadcast

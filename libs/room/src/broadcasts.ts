@@ -4,6 +4,7 @@ import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, Statistics } from './events.js'
 import type { BroadcastOnAirSummary } from './on-air/certain-time.js'
 import type { OnAirPeriod } from './on-air/periods.js'
+import type { OnAirWarning } from './on-air/warnings.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, getLifeStatistics } from './room.js'
 import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
@@ -38,6 +39,8 @@ interface BroadcastFields {
 export interface StoredBroadcast extends BroadcastFields {
   /** The periods in which accounts were on air. Omitted if no seat events were recorded for this broadcast. */
   readonly onAirPeriods?: readonly OnAirPeriod[]
+  /** Omitted if there are none. */
+  readonly onAirWarnings?: readonly OnAirWarning[]
 }
 
 export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
@@ -47,6 +50,11 @@ export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
    * @fraction
    */
   readonly secondsAtLeast: number
+  /**
+   * Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the
+   * bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost.
+   */
+  readonly onAirWarnings: readonly OnAirWarning[]
   /** True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
   readonly includesIdleTime: boolean
   /**

@@ -29,6 +29,7 @@ const columns: CsvColumns<Broadcast> = {
   includesIdleTime: ({ includesIdleTime }) => includesIdleTime,
   onAirSeconds: ({ onAirSeconds }) => onAirSeconds,
   onAir: ({ onAir }) => onAir?.map(({ account, seconds }) => `${account}: ${seconds}`).join('; '),
+  onAirWarnings: ({ onAirWarnings }) => onAirWarnings.join('; '),
 }
 
 type BroadcastPages = AsyncIterable<readonly Broadcast[]> | Iterable<readonly Broadcast[]>

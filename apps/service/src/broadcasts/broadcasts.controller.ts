@@ -6,9 +6,11 @@ import { RequireScopes, type AuthenticatedRequest } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { nameCsvFile } from '../common/streaming/file-name.js'
+import { GetBroadcastSeriesDto } from './dto/get-broadcast-series.dto.js'
 import { ListBroadcastsDto } from './dto/list-broadcasts.dto.js'
 import { SummarizeBroadcastsDto } from './dto/summarize-broadcasts.dto.js'
 import { ExportBroadcastsQuery } from './queries/export-broadcasts.handler.js'
+import { GetBroadcastSeriesQuery, type BroadcastSeries } from './queries/get-broadcast-series.handler.js'
 import { ListBroadcastsQuery } from './queries/list-broadcasts.handler.js'
 import { SummarizeBroadcastsQuery } from './queries/summarize-broadcasts.handler.js'
 import { summaryToCsv } from './summary-csv.js'
@@ -59,5 +61,15 @@ export class BroadcastsController {
       return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcast-summary', options)))
     }
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options))))
+  }
+
+  @Get('series')
+  @ApiOperation({
+    summary: 'Get the number of open rooms over time',
+    description:
+      'A broadcast counts for the period that its `secondsAtLeast` covers. `seconds` adds up to the summary for the same range and filters.',
+  })
+  async getBroadcastSeries(@Query() options: GetBroadcastSeriesDto): Promise<BroadcastSeries> {
+    return unwrapOrThrow(await this.queryBus.execute(new GetBroadcastSeriesQuery(options)))
   }
 }

@@ -17,6 +17,8 @@ const listColumns = (by: TotalsGrouping): readonly (keyof BroadcastTotals)[] => 
   'uncertain',
   'withIdleTime',
   'withoutOnAir',
+  'stillOpen',
+  'withOnAirWarnings',
 ]
 
 /** Yields a header line and one line per summary item. The columns have the names of the JSON fields. */

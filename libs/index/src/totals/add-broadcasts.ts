@@ -1,11 +1,12 @@
 /** Adds each broadcast's duration and audience statistics to the summary totals. */
-import type { BroadcastColumns } from '../broadcast-columns.js'
+import type { AccountPeriod, BroadcastColumns } from '../broadcast-columns.js'
 import {
   findTimeBucket,
   forEachTimeBucket,
   getOwnerPeriods,
   isGroupedByOwner,
   matchesBroadcastFilters,
+  matchesOwnerFilter,
   type TotalsQuery,
 } from './totals-query.js'
 import { totalsFieldOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
@@ -13,31 +14,34 @@ import { totalsFieldOffsets, totalsRowWidth, type TotalsTable } from './totals-t
 const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
 
 /**
- * The fast path, which covers nearly all broadcasts. Adds each broadcast in `[startIndex, endIndex)` that fits in one time bucket and does
+ * The fast path, which covers nearly all broadcasts. Adds each broadcast of the batch that fits in one time bucket and does
  * not have to be split by owner. Keep the loop small, because V8 compiles a small loop to faster code.
  * @returns The remaining broadcasts, which must be added with `addSplitBroadcast`.
  */
 const addSimpleBroadcasts = (
   columns: BroadcastColumns['columns'],
   query: TotalsQuery,
-  totals: Float64Array,
-  startIndex: number,
-  endIndex: number,
+  table: TotalsTable,
+  batch: Uint32Array,
 ): readonly number[] => {
-  const { by, owner, idleCause, starts, ends } = query
-  const { room, leader, isShared, from, to, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
-  const { viewers, giftsSent, giftCoins, giftSenders, likes } = columns
+  const { by, owners, idleCause, starts, ends } = query
+  const { room, leader, isShared, from, to, earliest, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
+  const { viewers, giftsSent, giftCoins, giftSenders, likes, hasOnAirWarnings } = columns
   const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
-  const isByOwner = isGroupedByOwner(by) || owner !== undefined
+  const isByOwner = isGroupedByOwner(by) || owners !== undefined
   const remaining: number[] = []
   let bucket = 0
-  for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
+  for (const broadcast of batch) {
     const latestEnd = latest[broadcast]!
-    if (latestEnd < rangeStart || from[broadcast]! > rangeEnd || !matchesBroadcastFilters(columns, query, broadcast)) {
+    if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesBroadcastFilters(columns, query, broadcast)) {
+      continue
+    }
+    if (hasOnAirWarnings[broadcast] === 1) {
+      remaining.push(broadcast)
       continue
     }
     const splitsByOwner = isByOwner && isShared[broadcast] === 1
-    if (owner !== undefined && leader[broadcast] !== owner && !splitsByOwner) {
+    if (!splitsByOwner && !matchesOwnerFilter(query, leader[broadcast]!)) {
       continue
     }
     // Consecutive broadcasts usually fall in the same time bucket, so search only if this broadcast is outside the current bucket.
@@ -46,12 +50,12 @@ const addSimpleBroadcasts = (
     }
     const endsInsideBucket = latestEnd > starts[bucket]! && latestEnd < ends[bucket]!
     const fitsOneBucket = endsInsideBucket && from[broadcast]! >= starts[bucket]! && to[broadcast]! <= latestEnd
-    if (!fitsOneBucket || splitsByOwner || by === 'owner-day') {
+    if (!fitsOneBucket || splitsByOwner) {
       remaining.push(broadcast)
       continue
     }
-    const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : leader[broadcast]!)
-    totals[rowStart + totalsFieldOffsets.isUsed] = 1
+    const rowStart = totalsRowWidth * table.useRow(bucket, room[broadcast]!, leader[broadcast]!)
+    const totals = table.values
     totals[rowStart + totalsFieldOffsets.ms]! += to[broadcast]! - from[broadcast]!
     totals[rowStart + totalsFieldOffsets.broadcasts]! += 1
     totals[rowStart + totalsFieldOffsets.uncertain]! += isUncertain[broadcast]!
@@ -67,14 +71,15 @@ const addSimpleBroadcasts = (
   return remaining
 }
 
-/** The slow path: adds one broadcast that may span several buckets or have several owners. */
+/** The slow path: adds one broadcast that may be live, span several buckets, or have several owners or warnings. */
 const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
-  const { by, owner, idleCause } = query
+  const { by, owners, idleCause } = query
   const { room, leader, from, to, cause, isUncertain, hasOnAir } = broadcasts.columns
-  const splitsByOwner = isGroupedByOwner(by) || owner !== undefined
+  const splitsByOwner = isGroupedByOwner(by) || owners !== undefined
   const wholeBroadcast = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }
-  for (const period of splitsByOwner ? getOwnerPeriods(broadcasts, broadcast) : [wholeBroadcast]) {
-    if (owner !== undefined && period.account !== owner) {
+  const periods = splitsByOwner ? getOwnerPeriods(broadcasts, broadcast) : [wholeBroadcast]
+  for (const period of periods) {
+    if (!matchesOwnerFilter(query, period.account)) {
       continue
     }
     forEachTimeBucket(query, period, (bucket, since, until) => {
@@ -89,9 +94,25 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
       table.add(row, totalsFieldOffsets.uncertain, isUncertain[broadcast]!)
       table.add(row, totalsFieldOffsets.withIdleTime, Number(cause[broadcast] === idleCause))
       table.add(row, totalsFieldOffsets.withoutOnAir, 1 - hasOnAir[broadcast]!)
+      table.add(row, totalsFieldOffsets.stillOpen, Number(Number.isNaN(to[broadcast])))
     })
   }
   addStatistics(broadcasts, query, table, broadcast)
+  if (broadcasts.columns.hasOnAirWarnings[broadcast] === 1) {
+    // A co-host's time on air is as doubtful as the owner's.
+    addWarning(query, table, room[broadcast]!, isGroupedByOwner(by) ? [...periods, ...broadcasts.onAirOf(broadcast)] : periods)
+  }
+}
+
+/** Counts one warning in each row that any of a broadcast's periods contributes to. */
+const addWarning = (query: TotalsQuery, table: TotalsTable, room: number, periods: readonly AccountPeriod[]): void => {
+  const rows = new Set<number>()
+  for (const period of periods.filter(({ account }) => matchesOwnerFilter(query, account))) {
+    forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, room, period.account)))
+  }
+  for (const row of rows) {
+    table.add(row, totalsFieldOffsets.withOnAirWarnings, 1)
+  }
 }
 
 /**
@@ -99,17 +120,13 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
  * ended. A broadcast that ends exactly at midnight counts toward the previous day. The broadcast list uses the same rule for
  * `totalsInRange`.
  */
-const addStatistics = (
-  { columns }: BroadcastColumns,
-  { owner, starts, ends }: TotalsQuery,
-  table: TotalsTable,
-  broadcast: number,
-): void => {
+const addStatistics = ({ columns }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
+  const { starts, ends } = query
   // `latestEnd` is NaN while the broadcast is live, so both comparisons fail.
   const latestEnd = columns.latest[broadcast]!
   const endsInRange = latestEnd > starts[0]! && latestEnd <= ends.at(-1)!
   const longestOwner = columns.leader[broadcast]!
-  if (!endsInRange || (owner !== undefined && longestOwner !== owner)) {
+  if (!endsInRange || !matchesOwnerFilter(query, longestOwner)) {
     return
   }
   const row = table.useRow(findTimeBucket(latestEnd - 1, starts), columns.room[broadcast]!, longestOwner)
@@ -119,19 +136,9 @@ const addStatistics = (
   }
 }
 
-/** Adds the broadcasts in `[startIndex, endIndex)` to the matching rows of the table. */
-export const addBroadcastsToTotals = (
-  broadcasts: BroadcastColumns,
-  query: TotalsQuery,
-  table: TotalsTable,
-  startIndex: number,
-  endIndex: number,
-): void => {
-  if (query.by !== 'owner-day') {
-    // The fast path writes directly to the table's array, so allocate every row that it might need in advance.
-    table.reserve(query.by === 'day' ? query.starts.length : broadcasts.strings.length)
-  }
-  for (const broadcast of addSimpleBroadcasts(broadcasts.columns, query, table.values, startIndex, endIndex)) {
+/** Adds a batch of broadcasts to the matching rows of the table. */
+export const addBroadcastsToTotals = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, batch: Uint32Array): void => {
+  for (const broadcast of addSimpleBroadcasts(broadcasts.columns, query, table, batch)) {
     addSplitBroadcast(broadcasts, query, table, broadcast)
   }
 }

@@ -7,22 +7,17 @@ import {
   getOwnerPeriods,
   isGroupedByOwner,
   matchesBroadcastFilters,
+  matchesOwnerFilter,
   type TotalsQuery,
 } from './totals-query.js'
 import { totalsFieldOffsets, type TotalsTable } from './totals-table.js'
 
-/** Adds the on-air periods of the broadcasts in `[startIndex, endIndex)` to the totals. */
-export const addOnAirTimeToTotals = (
-  broadcasts: BroadcastColumns,
-  query: TotalsQuery,
-  table: TotalsTable,
-  startIndex: number,
-  endIndex: number,
-): void => {
+/** Adds the on-air periods of a batch of broadcasts to the totals. */
+export const addOnAirTimeToTotals = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, batch: Uint32Array): void => {
   const { columns } = broadcasts
   const addBroadcast = isGroupedByOwner(query.by) ? addAccountRows : addBroadcastOnAirTime
   const rangeStart = query.starts[0]!
-  for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
+  for (const broadcast of batch) {
     const endedBeforeRange = columns.latest[broadcast]! < rangeStart
     if (columns.hasOnAir[broadcast] === 1 && !endedBeforeRange && matchesBroadcastFilters(columns, query, broadcast)) {
       addBroadcast(broadcasts, query, table, broadcast)
@@ -36,7 +31,7 @@ export const addOnAirTimeToTotals = (
  */
 const addAccountRows = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   for (const period of onAirOf(broadcast)) {
-    if (query.owner === undefined || period.account === query.owner) {
+    if (matchesOwnerFilter(query, period.account)) {
       forEachTimeBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
     }
   }
@@ -45,7 +40,7 @@ const addAccountRows = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQue
 /** Adds the time during which at least one account was on air. A period without any certain time does not create a row. */
 const addBroadcastOnAirTime = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   const { columns, onAirOf } = broadcasts
-  if (query.owner !== undefined && !getOwnerPeriods(broadcasts, broadcast).some(({ account }) => account === query.owner)) {
+  if (query.owners && !getOwnerPeriods(broadcasts, broadcast).some(({ account }) => matchesOwnerFilter(query, account))) {
     return
   }
   const intervals = onAirOf(broadcast).map(({ from, to }) => ({ from, to: getEndOrNow(from, to, query.now) }))

@@ -1,19 +1,18 @@
 /** Computes the broadcast summary from the in-memory columns. */
-import { idleTimeoutCause } from '#room'
 import type { BroadcastColumns } from '../broadcast-columns.js'
-import { createTopKSelector } from '../top-k.js'
-import { AccountTimeCalculator } from './account-time.js'
+import { addAccountTimeToTotals } from './account-time.js'
 import { addBroadcastsToTotals } from './add-broadcasts.js'
 import { addOnAirTimeToTotals } from './add-on-air.js'
-import { isGroupedByDay, isGroupedByOwner, type TotalsGrouping, type TotalsQuery } from './totals-query.js'
+import { selectPage, sortsByAccountTime, type TotalsOrder } from './totals-order.js'
+import {
+  buildTotalsQuery,
+  findCandidateBatches,
+  isGroupedByOwner,
+  type TimeBucket,
+  type TotalsFilter,
+  type TotalsGrouping,
+} from './totals-query.js'
 import { totalsFieldOffsets, totalsRowWidth, TotalsTable } from './totals-table.js'
-
-/** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
-export interface TimeBucket {
-  readonly key: string
-  readonly from: number
-  readonly to: number
-}
 
 /**
  * The totals of a group of broadcasts.
@@ -50,17 +49,10 @@ export interface BroadcastTotals {
   readonly onAirSeconds: number
   /** The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
   readonly withoutOnAir: number
-}
-
-export interface TotalsFilter {
-  readonly owner?: string | undefined
-  readonly roomId?: string | undefined
-  /** Includes only broadcasts that are known to have lasted at least this many seconds. */
-  readonly minSeconds?: number | undefined
-  /** The number of leading rows to skip. */
-  readonly skip?: number
-  /** The maximum number of rows to return. Default: no limit. */
-  readonly limit?: number
+  /** The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost. */
+  readonly stillOpen: number
+  /** The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
+  readonly withOnAirWarnings: number
 }
 
 /**
@@ -69,8 +61,6 @@ export interface TotalsFilter {
  */
 export type TotalsCalculation = Generator<void, readonly BroadcastTotals[]>
 
-/** The number of broadcasts per step. A step takes a few milliseconds. */
-const broadcastsPerStep = 20_000
 const resultRowsPerStep = 100
 
 /** Creates a function that calculates broadcast totals in small steps. */
@@ -78,30 +68,41 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
   // Reuse the buffer across calculations, because allocations of this size cause long garbage collection pauses.
   let spareBuffer: Float64Array = new Float64Array()
 
-  return function* (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter): TotalsCalculation {
-    const query = buildQuery(broadcasts, by, buckets, now, filter)
-    const table = new TotalsTable(by, buckets.length, spareBuffer)
+  return function* (
+    by: TotalsGrouping,
+    buckets: readonly TimeBucket[],
+    now: number,
+    options: TotalsFilter & TotalsOrder,
+  ): TotalsCalculation {
+    const query = buildTotalsQuery(broadcasts, by, buckets, now, options)
+    const table = new TotalsTable(by, buckets.length, broadcasts.strings.length, spareBuffer)
     spareBuffer = new Float64Array()
-    const size = broadcasts.size()
 
-    for (const [start, end] of splitIntoSteps(size)) {
-      addBroadcastsToTotals(broadcasts, query, table, start, end)
-      addOnAirTimeToTotals(broadcasts, query, table, start, end)
+    const batches = findCandidateBatches(broadcasts, query)
+    for (const batch of batches) {
+      addBroadcastsToTotals(broadcasts, query, table, batch)
+      addOnAirTimeToTotals(broadcasts, query, table, batch)
       yield
     }
 
-    const rows = yield* selectPage(broadcasts, by, table, filter)
-    const accountTime = isGroupedByOwner(by) ? new AccountTimeCalculator(broadcasts, query, table, rows) : undefined
-    if (accountTime) {
-      for (const [start, end] of splitIntoSteps(size)) {
-        accountTime.collect(start, end)
-        yield
-      }
+    // An account's own time is costly to measure, so it is measured only for the page, unless it determines the page.
+    if (isGroupedByOwner(by) && sortsByAccountTime(options)) {
+      yield* addAccountTimeToTotals(
+        broadcasts,
+        query,
+        table,
+        batches,
+        Array.from({ length: table.rowCount }, (_, row) => row),
+      )
+    }
+    const rows = yield* selectPage(broadcasts, by, table, options)
+    if (isGroupedByOwner(by) && !sortsByAccountTime(options)) {
+      yield* addAccountTimeToTotals(broadcasts, query, table, batches, rows)
     }
 
     const totals: BroadcastTotals[] = []
     for (const row of rows) {
-      totals.push({ ...describeGroup(broadcasts, by, buckets, table, row), ...readTotals(table, row), ...accountTime?.measure(row) })
+      totals.push({ ...describeGroup(broadcasts, by, buckets, table, row), ...readTotals(table, row, by) })
       if (totals.length % resultRowsPerStep === 0) {
         yield
       }
@@ -109,62 +110,6 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
     spareBuffer = table.values.fill(0, 0, table.rowCount * totalsRowWidth)
     return totals
   }
-}
-
-const buildQuery = (
-  { findStringId }: BroadcastColumns,
-  by: TotalsGrouping,
-  buckets: readonly TimeBucket[],
-  now: number,
-  { owner, roomId, minSeconds = 0 }: TotalsFilter,
-): TotalsQuery => {
-  // A string that does not appear in any broadcast gets the ID -1, which matches nothing.
-  const toStringId = (text: string): number => findStringId(text) ?? -1
-  return {
-    by,
-    owner: owner === undefined ? undefined : toStringId(owner),
-    roomId: roomId === undefined ? undefined : toStringId(roomId),
-    idleCause: toStringId(idleTimeoutCause),
-    minDurationMs: minSeconds * 1000,
-    now,
-    starts: Float64Array.from(buckets, ({ from }) => from),
-    ends: Float64Array.from(buckets, ({ to }) => to),
-  }
-}
-
-function* splitIntoSteps(size: number): Generator<readonly [start: number, end: number]> {
-  for (let start = 0; start < size; start += broadcastsPerStep) {
-    yield [start, Math.min(size, start + broadcastsPerStep)]
-  }
-}
-
-/**
- * Returns the rows of the requested page. Rows that are grouped by day are sorted by date and then by account. Other rows are sorted by
- * total duration, longest first.
- */
-function* selectPage(
-  { strings }: BroadcastColumns,
-  by: TotalsGrouping,
-  table: TotalsTable,
-  { skip = 0, limit = Infinity }: TotalsFilter,
-): Generator<void, readonly number[]> {
-  const nameOf = (row: number): string => strings[table.getStringId(row)] ?? ''
-  const compareNames = (a: number, b: number): number => (nameOf(a) < nameOf(b) ? -1 : 1)
-  const compare = isGroupedByDay(by)
-    ? (a: number, b: number): number => table.getBucket(a) - table.getBucket(b) || compareNames(a, b)
-    : (a: number, b: number): number => table.get(b, totalsFieldOffsets.ms) - table.get(a, totalsFieldOffsets.ms) || compareNames(a, b)
-
-  const topRows = createTopKSelector(skip + limit, compare)
-  let cutoff: number | undefined
-  for (const [start, end] of splitIntoSteps(table.rowCount)) {
-    for (let row = start; row < end; row += 1) {
-      if (table.get(row, totalsFieldOffsets.isUsed) === 1 && (cutoff === undefined || compare(row, cutoff) < 0)) {
-        cutoff = topRows.add(row)
-      }
-    }
-    yield
-  }
-  return topRows.finish().slice(skip)
 }
 
 const describeGroup = (
@@ -175,7 +120,7 @@ const describeGroup = (
   row: number,
 ): Pick<BroadcastTotals, 'key' | 'account' | 'day'> => {
   if (by === 'day') {
-    return { key: buckets[row]!.key }
+    return { key: buckets[table.getBucket(row)]!.key }
   }
   const name = strings[table.getStringId(row)] ?? null
   if (by !== 'owner-day') {
@@ -185,7 +130,7 @@ const describeGroup = (
   return { key: `${day}/${name ?? ''}`, account: name, day }
 }
 
-const readTotals = (table: TotalsTable, row: number): Omit<BroadcastTotals, 'key'> => ({
+const readTotals = (table: TotalsTable, row: number, by: TotalsGrouping): Omit<BroadcastTotals, 'key'> => ({
   seconds: table.get(row, totalsFieldOffsets.ms) / 1000,
   broadcasts: table.get(row, totalsFieldOffsets.broadcasts),
   viewers: table.get(row, totalsFieldOffsets.viewers),
@@ -198,4 +143,7 @@ const readTotals = (table: TotalsTable, row: number): Omit<BroadcastTotals, 'key
   withIdleTime: table.get(row, totalsFieldOffsets.withIdleTime),
   onAirSeconds: table.get(row, totalsFieldOffsets.onAirMs) / 1000,
   withoutOnAir: table.get(row, totalsFieldOffsets.withoutOnAir),
+  stillOpen: table.get(row, totalsFieldOffsets.stillOpen),
+  withOnAirWarnings: table.get(row, totalsFieldOffsets.withOnAirWarnings),
+  ...(isGroupedByOwner(by) && { distinctSeconds: table.get(row, totalsFieldOffsets.distinctMs) / 1000 }),
 })

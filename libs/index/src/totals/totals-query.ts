@@ -1,12 +1,28 @@
+import { idleTimeoutCause } from '#room'
 import type { BroadcastColumns, AccountPeriod } from '../broadcast-columns.js'
+import type { AnyOf } from '../paging.js'
 
 export type TotalsGrouping = 'owner' | 'room' | 'day' | 'owner-day'
 
-/** The grouping and filters of a summary. `owner`, `roomId`, and `idleCause` are IDs of interned strings (see `BroadcastColumns`). */
+/** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
+export interface TimeBucket {
+  readonly key: string
+  readonly from: number
+  readonly to: number
+}
+
+export interface TotalsFilter {
+  readonly owner?: AnyOf | undefined
+  readonly roomId?: AnyOf | undefined
+  /** Includes only broadcasts that are known to have lasted at least this many seconds. */
+  readonly minSeconds?: number | undefined
+}
+
+/** The grouping and filters of a summary. `owners`, `roomIds`, and `idleCause` are IDs of interned strings (see `BroadcastColumns`). */
 export interface TotalsQuery {
   readonly by: TotalsGrouping
-  readonly owner: number | undefined
-  readonly roomId: number | undefined
+  readonly owners: ReadonlySet<number> | undefined
+  readonly roomIds: ReadonlySet<number> | undefined
   /** The `cause` value that marks a broadcast as ended for inactivity. */
   readonly idleCause: number
   /** Only broadcasts that are known to have lasted at least this long are included. */
@@ -16,6 +32,35 @@ export interface TotalsQuery {
   readonly starts: Float64Array
   readonly ends: Float64Array
 }
+
+export const buildTotalsQuery = (
+  { findStringId, findStringIds }: BroadcastColumns,
+  by: TotalsGrouping,
+  buckets: readonly TimeBucket[],
+  now: number,
+  { owner, roomId, minSeconds = 0 }: TotalsFilter,
+): TotalsQuery => ({
+  by,
+  owners: findStringIds(owner),
+  roomIds: findStringIds(roomId),
+  idleCause: findStringId(idleTimeoutCause) ?? -1,
+  minDurationMs: minSeconds * 1000,
+  now,
+  starts: Float64Array.from(buckets, ({ from }) => from),
+  ends: Float64Array.from(buckets, ({ to }) => to),
+})
+
+/** How many broadcasts or rows a calculation handles before it yields. That takes a few milliseconds. */
+export const itemsPerStep = 20_000
+
+/** Returns the numbers of the broadcasts that may fall in the query's time range, in batches of one step each. */
+export const findCandidateBatches = ({ findCandidates }: BroadcastColumns, { starts, ends }: TotalsQuery): readonly Uint32Array[] => {
+  const candidates = findCandidates(starts[0]!, ends.at(-1)!)
+  const length = Math.ceil(candidates.length / itemsPerStep)
+  return Array.from({ length }, (_, step) => candidates.subarray(step * itemsPerStep, (step + 1) * itemsPerStep))
+}
+
+export const matchesOwnerFilter = ({ owners }: TotalsQuery, account: number): boolean => owners === undefined || owners.has(account)
 
 export const isGroupedByOwner = (by: TotalsGrouping): boolean => by === 'owner' || by === 'owner-day'
 
@@ -31,7 +76,7 @@ export const matchesBroadcastFilters = (
   broadcast: number,
 ): boolean =>
   life[broadcast] !== 0 &&
-  (query.roomId === undefined || room[broadcast] === query.roomId) &&
+  (query.roomIds === undefined || query.roomIds.has(room[broadcast]!)) &&
   (query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs)
 
 /** Returns the periods of all owners of a broadcast. */

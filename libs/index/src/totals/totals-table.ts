@@ -1,4 +1,4 @@
-import type { TotalsGrouping } from './totals-query.js'
+import { isGroupedByDay, type TotalsGrouping } from './totals-query.js'
 
 /** The offset of each field in a row of totals. */
 export const totalsFieldOffsets = {
@@ -16,63 +16,51 @@ export const totalsFieldOffsets = {
   onAirMs: 11,
   /** The index of the most recently counted broadcast, plus 1. Prevents counting a broadcast twice. */
   last: 12,
-  /** 1 if any broadcast has contributed to the row. */
-  isUsed: 13,
+  stillOpen: 13,
+  withOnAirWarnings: 14,
+  distinctMs: 15,
 } as const
-export const totalsRowWidth = 14
+export const totalsRowWidth = 16
 
 /**
  * The running totals of a summary, with one row per group. All rows are stored in one typed array, because a summary can have hundreds of
- * thousands of groups.
- * The row number is the index of the day, or the interned string ID of the room or account. When grouping by both account and day, rows are
- * allocated on demand instead, because most accounts do not broadcast on most days.
+ * thousands of groups. A row is allocated when its group is first used.
  */
 export class TotalsTable {
   /** The values of all rows. The array is replaced with a larger one when the table grows. */
   values: Float64Array
-  rowCount = 0
   private readonly by: TotalsGrouping
   private readonly bucketCount: number
-  private readonly ownerDayRows = new Map<number, number>()
-  private readonly ownerDayKeys: number[] = []
+  /** The key of each row. It combines the time bucket with the interned string ID of the room or account. */
+  private readonly keys: number[] = []
+  /** The row number plus 1 for each small key. An array is faster than a map, and only account-day keys are usually larger. */
+  private readonly rowsOfSmallKeys: Uint32Array
+  private readonly rowsOfLargeKeys = new Map<number, number>()
 
   /** @param buffer A zero-filled array to use as the initial storage. */
-  constructor(by: TotalsGrouping, bucketCount: number, buffer: Float64Array) {
+  constructor(by: TotalsGrouping, bucketCount: number, stringCount: number, buffer: Float64Array) {
     this.by = by
-    this.bucketCount = bucketCount
+    this.bucketCount = isGroupedByDay(by) ? bucketCount : 1
+    this.rowsOfSmallKeys = new Uint32Array(isGroupedByDay(by) ? bucketCount : stringCount)
     this.values = buffer
   }
 
-  /** Makes sure that the table has at least this many rows. */
-  reserve(rowCount: number): void {
-    this.rowCount = Math.max(this.rowCount, rowCount)
-    if (this.values.length < rowCount * totalsRowWidth) {
-      const larger = new Float64Array(2 * rowCount * totalsRowWidth)
-      larger.set(this.values)
-      this.values = larger
-    }
+  get rowCount(): number {
+    return this.keys.length
   }
 
-  /** Returns the row number of a group. When grouping by account and day, returns undefined if the row has not been allocated yet. */
+  /** Returns the row number of a group, or undefined if the group has not been used. */
   findRow(bucket: number, room: number, account: number): number | undefined {
-    switch (this.by) {
-      case 'day':
-        return bucket
-      case 'room':
-        return room
-      case 'owner':
-        return account
-      case 'owner-day':
-        return this.ownerDayRows.get(account * this.bucketCount + bucket)
+    const key = this.toKey(bucket, room, account)
+    if (key >= this.rowsOfSmallKeys.length) {
+      return this.rowsOfLargeKeys.get(key)
     }
+    return this.rowsOfSmallKeys[key] === 0 ? undefined : this.rowsOfSmallKeys[key]! - 1
   }
 
-  /** Marks a group's row as used, so that it appears in the result. Returns the row number. */
+  /** Returns the row number of a group, which then appears in the result. */
   useRow(bucket: number, room: number, account: number): number {
-    const row = this.findRow(bucket, room, account) ?? this.addOwnerDayRow(account * this.bucketCount + bucket)
-    this.reserve(row + 1)
-    this.values[row * totalsRowWidth + totalsFieldOffsets.isUsed] = 1
-    return row
+    return this.findRow(bucket, room, account) ?? this.addRow(this.toKey(bucket, room, account))
   }
 
   get(row: number, offset: number): number {
@@ -87,19 +75,41 @@ export class TotalsTable {
     this.values[row * totalsRowWidth + offset]! += amount
   }
 
-  /** Returns the time bucket of a row that is grouped by day. */
+  /** Returns the time bucket of a row, which is 0 unless the table is grouped by day. */
   getBucket(row: number): number {
-    return this.by === 'owner-day' ? this.ownerDayKeys[row]! % this.bucketCount : row
+    return this.keys[row]! % this.bucketCount
   }
 
   /** Returns the string ID of a row's account or room. */
   getStringId(row: number): number {
-    return this.by === 'owner-day' ? Math.floor(this.ownerDayKeys[row]! / this.bucketCount) : row
+    return Math.floor(this.keys[row]! / this.bucketCount)
   }
 
-  private addOwnerDayRow(key: number): number {
-    const row = this.ownerDayKeys.push(key) - 1
-    this.ownerDayRows.set(key, row)
+  private toKey(bucket: number, room: number, account: number): number {
+    switch (this.by) {
+      case 'day':
+        return bucket
+      case 'room':
+        return room
+      case 'owner':
+        return account
+      case 'owner-day':
+        return account * this.bucketCount + bucket
+    }
+  }
+
+  private addRow(key: number): number {
+    const row = this.keys.push(key) - 1
+    if (key < this.rowsOfSmallKeys.length) {
+      this.rowsOfSmallKeys[key] = row + 1
+    } else {
+      this.rowsOfLargeKeys.set(key, row)
+    }
+    if (this.values.length < this.rowCount * totalsRowWidth) {
+      const larger = new Float64Array(2 * this.rowCount * totalsRowWidth)
+      larger.set(this.values)
+      this.values = larger
+    }
     return row
   }
 }

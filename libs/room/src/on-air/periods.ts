@@ -2,6 +2,7 @@
 import type { TimeBounds } from '../room-state.js'
 import { addMilliseconds, maxTimestamp } from '../timeline.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
+import { DoubtTracker, type OnAirWarning } from './warnings.js'
 
 /** A period in which one account was on air in one seat. */
 export interface OnAirPeriod {
@@ -23,7 +24,12 @@ export interface RoomLifeBounds {
   readonly startedWithin?: TimeBounds
   readonly endedAt: string | null
   readonly endedWithin?: TimeBounds
+  /** The latest possible end of the room's previous broadcast. Seats that were taken before that time belong to that broadcast. */
+  readonly previousEnd?: string | undefined
 }
+
+/** The vendor stamps seats and rooms separately, so a host's first seat can be dated slightly before the room's creation. */
+const earlySeatToleranceMs = 1000
 
 /** The maximum time that the vendor takes to detect a lost heartbeat. Detection takes between 90 and 110 seconds. */
 const heartbeatTimeoutMs = 110_000
@@ -36,9 +42,12 @@ interface ChangeTime {
 
 /** Returns the time range `[from, to)` of the events that belong to a broadcast. An undefined side means that the range is unbounded. */
 export const getTimeRangeOfLife = (life: RoomLifeBounds): { readonly from: string | undefined; readonly to: string | undefined } => ({
-  from: life.startedWithin ? findEarliestTime(life.startedWithin) : (life.startedAt ?? undefined),
+  from: life.startedWithin ? findEarliestTime(life.startedWithin) : findEarliestSeatTime(life),
   to: life.endedAt ?? life.endedWithin?.by,
 })
+
+const findEarliestSeatTime = ({ startedAt, previousEnd = '' }: RoomLifeBounds): string | undefined =>
+  startedAt === null ? undefined : maxTimestamp(addMilliseconds(startedAt, -earlySeatToleranceMs), previousEnd)
 
 /** Returns the first millisecond of the interval `(after, by]`, or undefined if the interval has no lower bound. */
 const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
@@ -49,18 +58,25 @@ const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
 }
 
 /**
- * Returns the on-air periods of a broadcast, ordered by start time. Returns `null` if no seat events were recorded during the broadcast.
+ * Replays the on-air events of a broadcast. `periods` are ordered by start time, and are `null` if no seat events were recorded.
  * @param events The room's on-air events, in any order. Duplicates and events from other broadcasts are ignored.
  */
-export const buildOnAirPeriods = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null => {
+export const replayOnAirEvents = (
+  life: RoomLifeBounds,
+  events: readonly OnAirEvent[],
+  owners: readonly string[],
+): { readonly periods: readonly OnAirPeriod[] | null; readonly warnings: readonly OnAirWarning[] } => {
   const eventsOfLife = selectEventsOfLife(life, events)
-  if (!eventsOfLife.some(({ type }) => type === 'SeatsChanged')) {
-    return null
-  }
-  const tracker = replay(life, eventsOfLife)
+  const doubts = new DoubtTracker(owners)
+  const tracker = replay(life, eventsOfLife, doubts)
+  const hasSeats = eventsOfLife.some(({ type }) => type === 'SeatsChanged')
   const end = life.endedAt === null ? life.endedWithin : { by: life.endedAt }
-  return tracker.finish(end).toSorted(compareOnAirPeriods)
+  return { periods: hasSeats ? tracker.finish(end).toSorted(compareOnAirPeriods) : null, warnings: doubts.listWarnings(hasSeats) }
 }
+
+/** Returns only the periods of `replayOnAirEvents`. */
+export const buildOnAirPeriods = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null =>
+  replayOnAirEvents(life, events, []).periods
 
 /**
  * Returns the seats that are occupied after a broadcast's latest event, ordered by index. An account keeps its seat while it is offline.
@@ -76,11 +92,26 @@ const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
 
 const selectEventsOfLife = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
   const { from = '', to } = getTimeRangeOfLife(life)
-  return sortOnAirEvents(events.filter(({ metadata: { occurredAt } }) => occurredAt >= from && (to === undefined || occurredAt < to)))
+  const sorted = sortOnAirEvents(
+    events.filter(({ metadata: { occurredAt } }) => occurredAt >= from && (to === undefined || occurredAt < to)),
+  )
+  return life.startedAt === null ? sorted : moveEarlySeatsToStart(sorted, life.startedAt)
 }
 
-const replay = (life: RoomLifeBounds, events: readonly OnAirEvent[]): SeatTracker => {
-  const tracker = new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null)
+/** Dates the seat callbacks that precede a room's creation at that creation, and drops all other events that precede it. */
+const moveEarlySeatsToStart = (sorted: readonly OnAirEvent[], startedAt: string): readonly OnAirEvent[] => {
+  const earlyEvents = sorted.filter(({ metadata }) => metadata.occurredAt < startedAt)
+  const earlySeats = earlyEvents
+    .filter((event) => event.type === 'SeatsChanged')
+    .filter(({ metadata }) => metadata.source !== 'reconciliation')
+  // Callbacks that only free seats come from the end of the previous broadcast.
+  const isSeatTaken = earlySeats.some(({ data }) => data.seats.some(({ account }) => account !== null))
+  const movedSeats = isSeatTaken ? earlySeats.map((event) => ({ ...event, metadata: { ...event.metadata, occurredAt: startedAt } })) : []
+  return [...movedSeats, ...sorted.slice(earlyEvents.length)]
+}
+
+const replay = (life: RoomLifeBounds, events: readonly OnAirEvent[], doubts?: DoubtTracker): SeatTracker => {
+  const tracker = new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null, doubts)
   for (const event of events) {
     tracker.apply(event)
   }
@@ -98,8 +129,10 @@ class SeatTracker {
   private readonly openPeriods = new Map<string, { readonly seat: number; readonly start: ChangeTime }>()
   private readonly periods: OnAirPeriod[] = []
   private readonly earliestLifeStart: string | null
+  private readonly doubts: DoubtTracker | undefined
 
-  constructor(earliestLifeStart: string | null) {
+  constructor(earliestLifeStart: string | null, doubts: DoubtTracker | undefined) {
+    this.doubts = doubts
     this.earliestLifeStart = earliestLifeStart
   }
 
@@ -116,6 +149,7 @@ class SeatTracker {
       ? { after: addMilliseconds(occurredAt, -heartbeatTimeoutMs), by: occurredAt }
       : { by: occurredAt }
     for (const account of event.data.accounts) {
+      this.doubts?.notePresence(account, event)
       if (event.data.online) {
         this.offlineReportedAt.delete(account)
         this.startPeriod(account, { by: occurredAt })
@@ -148,6 +182,7 @@ class SeatTracker {
     if ((this.holderOfSeat.get(index) ?? null) === account) {
       return
     }
+    this.doubts?.noteSeatChange(account, event)
     this.freeSeat(index, event)
     if (account === null) {
       return

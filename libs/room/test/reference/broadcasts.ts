@@ -110,14 +110,14 @@ const createDateFormatter = (zone: string): ((time: number) => string) => {
 const dateFormatterByZone = new Map<string, (time: number) => string>()
 
 type Span = { account: string | null; since: number; until: number }
-type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null }
+type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null; hasWarnings?: boolean }
 type SummaryOptions = {
   by: string
   zone: string
   from: number
   to: number
   now: number
-  owner?: string | undefined
+  owner?: string | readonly string[] | undefined
   minSeconds?: number | undefined
 }
 
@@ -144,6 +144,8 @@ export const referenceTotals = (
     open: Span[]
     onAir: Map<unknown, Span[]>
     counted: Set<SummarizedBroadcast>
+    /** The counted broadcasts, and those in which the group's account was only on air. */
+    involved: Set<SummarizedBroadcast>
     ended: ReferenceBroadcast[]
     day: string
     account: string | null
@@ -152,7 +154,7 @@ export const referenceTotals = (
   const getOrCreateGroup = (row: SummarizedBroadcast, account: string | null, time: number): Group => {
     const day = byDay ? formatDate(time) : ''
     const key = { owner: account, room: row.roomId, day, 'owner-day': `${day}/${account ?? ''}` }[by] as string | null
-    const group = groups.get(key) ?? { open: [], onAir: new Map(), counted: new Set(), ended: [], day, account }
+    const group = groups.get(key) ?? { open: [], onAir: new Map(), counted: new Set(), involved: new Set(), ended: [], day, account }
     groups.set(key, group)
     return group
   }
@@ -174,7 +176,7 @@ export const referenceTotals = (
     }
     return pieces
   }
-  const isWanted = ({ account }: Span) => owner === undefined || account === owner
+  const isWanted = ({ account }: Pick<Span, 'account'>) => owner === undefined || [owner].flat().includes(account!)
 
   for (const row of rows) {
     const startMs = Date.parse(row.startedAt ?? row.startedWithin!.by)
@@ -198,6 +200,7 @@ export const referenceTotals = (
       const group = getOrCreateGroup(row, piece.account, piece.since)
       group.open.push(piece)
       group.counted.add(row)
+      group.involved.add(row)
     }
 
     // An account's overlaps count once across all rooms. Otherwise, overlaps count once within each broadcast.
@@ -207,7 +210,10 @@ export const referenceTotals = (
         ? row.onAir?.filter(({ since, until }) => since < until)
         : []
     for (const piece of (onAir ?? []).flatMap(splitSpan)) {
-      const { onAir: spans } = getOrCreateGroup(row, piece.account, piece.since)
+      const { onAir: spans, involved } = getOrCreateGroup(row, piece.account, piece.since)
+      if (byOwner) {
+        involved.add(row)
+      }
       const scope = byOwner ? 'all rooms' : row
       spans.set(scope, [...(spans.get(scope) ?? []), piece])
     }
@@ -223,13 +229,13 @@ export const referenceTotals = (
         account: null,
         ms: -1,
       }).account
-    if (owner === undefined || longestOwner === owner) {
+    if (isWanted({ account: longestOwner })) {
       getOrCreateGroup(row, longestOwner, end - 1).ended.push(row)
     }
   }
   const sumStatistic = (ended: ReferenceBroadcast[], name: keyof Statistics) =>
     ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)
-  return [...groups].map(([key, { open, onAir, counted, ended, day, account }]) => ({
+  return [...groups].map(([key, { open, onAir, counted, involved, ended, day, account }]) => ({
     key,
     ...(by === 'owner-day' && { day, account }),
     broadcasts: counted.size,
@@ -245,5 +251,7 @@ export const referenceTotals = (
     uncertain: [...counted].filter(({ uncertain }) => uncertain).length,
     withIdleTime: [...counted].filter(({ cause }) => cause === 'DestroyBySystem').length,
     withoutOnAir: [...counted].filter((row) => row.onAir === null).length,
+    stillOpen: [...counted].filter(({ status }) => status === 'live').length,
+    withOnAirWarnings: [...involved].filter(({ hasWarnings }) => hasWarnings).length,
   }))
 }

@@ -3,7 +3,7 @@ import type { BroadcastSort } from '#index'
 import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
-import { PageDto } from '../../common/dto/read.dto.js'
+import { CountDto, PageDto } from '../../common/dto/read.dto.js'
 import { BroadcastFilterDto } from './broadcast-selection.dto.js'
 
 class BroadcastFiltersDto extends BroadcastFilterDto {
@@ -23,4 +23,4 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
   sort?: BroadcastSort
 }
 
-export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, CsvFormatDto) {}
+export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, CsvFormatDto, CountDto) {}

@@ -1,5 +1,5 @@
 import { IntersectionType } from '@nestjs/swagger'
-import type { TotalsGrouping } from '#index'
+import { totalsSortFields, type TotalsGrouping, type TotalsSort } from '#index'
 import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryInteger } from '../../common/dto/query-fields.js'
@@ -18,4 +18,10 @@ export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, Bro
 
   @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'The `nextCursor` of the previous page.')
   cursor?: number
+
+  @OptionalEnum(
+    [...totalsSortFields, ...totalsSortFields.map((field) => `-${field}`)],
+    'The sort field. Prefix it with `-` for descending order. Ties are ordered by `key`. Default: `key` for days, and `-seconds` otherwise.',
+  )
+  sort?: TotalsSort
 }

@@ -8,6 +8,7 @@ import type { Broadcast } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
+import { roundDurations } from '../whole-seconds.js'
 import { ListBroadcastsQuery, type BroadcastListOptions } from './list-broadcasts.handler.js'
 
 const rowsPerRead = 500
@@ -43,11 +44,11 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
     let { cursor } = filter
     do {
       await yieldIfBusy()
-      const page = this.roomIndex.listBroadcasts({ ...filter, cursor, limit: Math.min(remaining, rowsPerRead) })
+      const page = this.roomIndex.listBroadcasts({ ...filter, cursor, count: false, limit: Math.min(remaining, rowsPerRead) })
       if (isRefusal(page)) {
         return
       }
-      yield page.items
+      yield roundDurations(page.items, filter.wholeSeconds)
       remaining -= page.items.length
       cursor = page.nextCursor ?? undefined
     } while (cursor !== undefined && remaining > 0)

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { RoomIndex } from '#index'
+import type { MatchCount, RoomIndex } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -9,8 +9,9 @@ import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
+import { roundDurations } from '../whole-seconds.js'
 
-export type BroadcastsPage = Page<Broadcast> & IndexLag & RecordedUntil
+export type BroadcastsPage = Page<Broadcast> & MatchCount & IndexLag & RecordedUntil
 
 export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'>
 
@@ -39,6 +40,6 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     }
     await this.roomIndex.loadBroadcasts()
     const page = this.roomIndex.listBroadcasts({ limit, ...filter })
-    return isRefusal(page) ? page : { ...page, ...recordedUntil }
+    return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds), ...recordedUntil }
   }
 }

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import { isGroupedByDay, type BroadcastTotals, type RoomIndex } from '#index'
+import { isGroupedByDay, isGroupedByOwner, type BroadcastTotals, type RoomIndex } from '#index'
 import type { Page } from '#ledger'
 import { maxVendorClockLeadMs } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
@@ -9,6 +9,7 @@ import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
+import { roundDurations } from '../whole-seconds.js'
 
 /** @schemaName Summary */
 export type BroadcastSummary = Page<BroadcastTotals> & IndexLag
@@ -36,6 +37,9 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     if (refusal) {
       return refusal
     }
+    if (options.sort?.endsWith('distinctSeconds') && !isGroupedByOwner(by)) {
+      return { refused: 'bad-field', field: 'sort', message: 'can be distinctSeconds only with by=owner or by=owner-day' }
+    }
 
     const now = Date.now()
     await this.roomIndex.loadBroadcasts()
@@ -57,6 +61,6 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     // Fetch one extra item to detect whether there is another page.
     const totals = from < to ? await this.roomIndex.sumBroadcasts(by, periods, now, { ...options, skip: cursor, limit: limit + 1 }) : []
     const nextCursor = totals.length > limit ? String(cursor + limit) : null
-    return { items: totals.slice(0, limit), nextCursor }
+    return { items: roundDurations(totals.slice(0, limit), options.wholeSeconds), nextCursor }
   }
 }

@@ -1,6 +1,7 @@
 // Decorators for optional query parameters. Each one parses the string, validates it, and describes it in the OpenAPI document.
 // `OptionalString` and `OptionalTime` also work in JSON bodies.
 import { applyDecorators } from '@nestjs/common'
+import { ApiProperty } from '@nestjs/swagger'
 import { Transform } from 'class-transformer'
 import { ArrayMaxSize, IsBoolean, IsIn, IsInt, IsString, Max, MaxLength, Min, ValidateBy } from 'class-validator'
 import { maxVendorClockLeadMs } from '#room'
@@ -24,6 +25,7 @@ const maxRepetitions = 100
 export const RepeatableString = (description: string, ...rules: readonly PropertyDecorator[]): PropertyDecorator =>
   OptionalField(
     {
+      type: String,
       oneOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, maxItems: maxRepetitions }],
       description: `${description} Repeat the parameter up to ${maxRepetitions} times to match any of the values.`,
     },
@@ -65,13 +67,19 @@ export const OptionalTime = (description: string): PropertyDecorator =>
 /**
  * Like `OptionalTime`, for a request that has a `zone` parameter. It also accepts a date, which means the start of that day in the zone.
  */
-export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
-  OptionalField(
-    {
-      type: String,
-      format: 'date-time',
-      description: `${description} Also accepts Unix milliseconds or a date. Dates use the time zone in the \`zone\` parameter.`,
-    },
+export const OptionalTimeOrDate = (description: string): PropertyDecorator => OptionalField(describeTimeOrDate(description), IsTimeOrDate())
+
+export const RequiredTimeOrDate = (description: string): PropertyDecorator =>
+  applyDecorators(ApiProperty(describeTimeOrDate(description)), IsTimeOrDate())
+
+const describeTimeOrDate = (description: string) => ({
+  type: String,
+  format: 'date-time',
+  description: `${description} Also accepts Unix milliseconds or a date. Dates use the time zone in the \`zone\` parameter.`,
+})
+
+const IsTimeOrDate = (): PropertyDecorator =>
+  applyDecorators(
     IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
     Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) =>
       typeof value === 'string' ? parseTimeOrDate(value, obj.zone) : value,
