@@ -290,30 +290,39 @@ LEFT JOIN ended ON ended.room = room_lives.room AND ended.life = room_lives.life
 LEFT JOIN names ON names.room = room_lives.room AND names.life = room_lives.life
 LEFT JOIN owned ON owned.room = room_lives.room AND owned.life = room_lives.life AND place = 1;
 
--- One row per period in which an account was on air: it held a seat and was not reported offline. `since` and `until` enclose the certain
--- part of the period. While the account is on air, `until` is the current time and `ended_by` is NULL.
-CREATE OR REPLACE VIEW on_air AS
-WITH reports AS (
-  SELECT events.room, life, id, occurred, notbefore, event->'data' AS data, type = 'room-ledger.SeatsChanged' AS is_seats,
-    (event->>'origin') = 'reconciliation' AS found, (event->'data'->>'online') = 'true' AS online,
+-- One row per seat or account that an on-air event lists, in the order in which they take effect (`step`). A seat that was taken up to
+-- 1 s before a create, outside any other life, counts from that create.
+CREATE OR REPLACE VIEW on_air_steps AS
+WITH lives AS (
+  SELECT *, CASE WHEN origin = 'created' THEN since_latest END AS life_start, CASE WHEN origin = 'created'
+    THEN greatest(since_latest - INTERVAL '1 second', lag(until_latest) OVER (PARTITION BY room ORDER BY life)) ELSE since_earliest END AS reports_from
+  FROM room_lives
+), reports AS (
+  SELECT events.room, life, id, occurred AS reported, greatest(occurred, life_start) AS occurred, notbefore, event->'data' AS data,
+    type = 'room-ledger.SeatsChanged' AS is_seats, (event->>'origin') = 'reconciliation' AS found, (event->'data'->>'online') = 'true' AS online,
     (event->'data'->>'online') = 'false' AND (event->'data'->>'cause') = 'HeartbeatInterrupt' AS lost_heartbeat,
-    CASE WHEN origin = 'created' THEN since_latest END AS life_start, until_latest IS NOT NULL AS life_has_ended,
-    CASE WHEN until_earliest IS NOT NULL THEN open_until END AS open_until
-  FROM events JOIN room_lives ON room_lives.room = events.room
-    AND (since_earliest IS NULL OR occurred >= since_earliest) AND (until_latest IS NULL OR occurred < until_latest)
+    life_start, until_latest IS NOT NULL AS life_has_ended, CASE WHEN until_earliest IS NOT NULL THEN open_until END AS open_until
+  FROM events JOIN lives ON lives.room = events.room
+    AND (reports_from IS NULL OR occurred >= reports_from) AND (until_latest IS NULL OR occurred < until_latest)
   WHERE type IN ('room-ledger.SeatsChanged', 'room-ledger.PresenceChanged')
-),
--- One step per listed seat or account. Within a millisecond, presence comes before seats.
-items AS (
+), items AS (
   SELECT reports.*, CAST(data->'seats'->CAST(n AS integer)->>'index' AS integer) AS seat,
     coalesce(data->'seats'->CAST(n AS integer)->>'account', data->'accounts'->>CAST(n AS integer)) AS account
   FROM reports CROSS JOIN LATERAL
     generate_series(0, CAST(json_array_length(CAST(coalesce(data->'seats', data->'accounts') AS json)) AS integer) - 1) AS list (n)
-), steps AS (
-  SELECT *, row_number() OVER (PARTITION BY room, life ORDER BY occurred,
+  WHERE reported = occurred OR (is_seats AND NOT found)
+), marked AS (
+  SELECT *, bool_or(reported < occurred AND account IS NOT NULL) OVER (PARTITION BY room, life) AS has_early_seat FROM items
+)
+-- Within a millisecond, presence comes before seats.
+SELECT room, life, occurred, notbefore, is_seats, found, online, lost_heartbeat, data->>'cause' AS cause, seat, account,
+  life_start, life_has_ended, open_until, row_number() OVER (PARTITION BY room, life ORDER BY reported,
     CASE WHEN is_seats AND found THEN 4 WHEN is_seats THEN 3 WHEN online THEN 0 WHEN lost_heartbeat THEN 1 ELSE 2 END, id, seat) AS step
-  FROM items
-),
+FROM marked WHERE reported = occurred OR has_early_seat;
+
+-- One row each time that an account takes a seat, loses it, or is reported online or offline.
+CREATE OR REPLACE VIEW on_air_changes AS
+WITH steps AS (SELECT * FROM on_air_steps),
 -- An account keeps its seat until the next step that lists the seat or seats the account. If one step does both, nothing changes.
 listings AS (
   SELECT *, lag(occurred) OVER of_seat AS seat_reported,
@@ -322,30 +331,62 @@ listings AS (
     least(lead(step) OVER of_seat, lead(step) OVER of_account) AS next_step
   FROM steps WHERE is_seats
   WINDOW of_seat AS (PARTITION BY room, life, seat ORDER BY step), of_account AS (PARTITION BY room, life, account ORDER BY step)
-),
+)
 -- `earliest` is the earliest time at which the change can have happened.
-changes AS (
-  SELECT room, life, account, 2 * step AS place, 'seated' AS change, seat, occurred,
-    CASE WHEN found THEN greatest(life_start, seat_reported, notbefore) + INTERVAL '1 millisecond' ELSE occurred END AS earliest,
-    life_has_ended, open_until
-  FROM listings WHERE account IS NOT NULL AND NOT is_repeated
-  UNION ALL
-  SELECT listings.room, listings.life, listings.account, 2 * next.step - 1, CASE WHEN next.found THEN 'reconciliation' ELSE 'left-seat' END,
-    NULL, next.occurred, CASE WHEN next.found THEN least(next.occurred, greatest(listings.occurred, next.notbefore)) ELSE next.occurred END,
-    next.life_has_ended, next.open_until
-  FROM listings JOIN steps next ON next.room = listings.room AND next.life = listings.life AND next.step = listings.next_step
-  WHERE listings.account IS NOT NULL AND NOT continues
-  UNION ALL
-  SELECT room, life, account, 2 * step, CASE WHEN online THEN 'online' ELSE 'offline' END, NULL, occurred,
-    CASE WHEN lost_heartbeat THEN occurred - INTERVAL '110 seconds' ELSE occurred END, life_has_ended, open_until
-  FROM steps WHERE NOT is_seats
-),
+SELECT room, life, account, 2 * step AS place, 'seated' AS change, seat, occurred,
+  CASE WHEN found THEN greatest(life_start, seat_reported, notbefore) + INTERVAL '1 millisecond' ELSE occurred END AS earliest,
+  life_has_ended, open_until, found, cause
+FROM listings WHERE account IS NOT NULL AND NOT is_repeated
+UNION ALL
+SELECT listings.room, listings.life, listings.account, 2 * next.step - 1, CASE WHEN next.found THEN 'reconciliation' ELSE 'left-seat' END,
+  NULL, next.occurred, CASE WHEN next.found THEN least(next.occurred, greatest(listings.occurred, next.notbefore)) ELSE next.occurred END,
+  next.life_has_ended, next.open_until, next.found, NULL
+FROM listings JOIN steps next ON next.room = listings.room AND next.life = listings.life AND next.step = listings.next_step
+WHERE listings.account IS NOT NULL AND NOT continues
+UNION ALL
+SELECT room, life, account, 2 * step, CASE WHEN online THEN 'online' ELSE 'offline' END, NULL, occurred,
+  CASE WHEN lost_heartbeat THEN occurred - INTERVAL '110 seconds' ELSE occurred END, life_has_ended, open_until, false, cause
+FROM steps WHERE NOT is_seats;
+
+-- One row per reason to doubt a broadcast's time on air: 'owner-never-seated' or 'report-missing'.
+CREATE OR REPLACE VIEW on_air_warnings AS
+WITH changes AS (
+  SELECT *, count(CASE WHEN change = 'seated' THEN 1 END) OVER (PARTITION BY room, life, account ORDER BY place) AS seatings FROM on_air_changes
+), seated AS (
+  SELECT DISTINCT room, life, account FROM changes WHERE change = 'seated'
+), owners AS (
+  SELECT DISTINCT owned.room, owned.life, owned.account, seated.account IS NOT NULL AS was_seated, bots.account IS NOT NULL AS has_bot
+  FROM broadcast_owners owned
+  LEFT JOIN seated ON seated.room = owned.room AND seated.life = owned.life AND seated.account = owned.account
+  LEFT JOIN seated bots ON bots.room = owned.room AND bots.life = owned.life AND bots.account = 'live_obs_' || owned.account
+), presence AS (
+  SELECT *, lag(change) OVER of_account AS previous_change, lag(cause) OVER of_account AS previous_cause,
+    lag(occurred) OVER of_account AS previous_time, lag(seatings) OVER of_account AS previous_seatings
+  FROM changes WHERE change IN ('online', 'offline') WINDOW of_account AS (PARTITION BY room, life, account ORDER BY place)
+)
+SELECT room, life, 'owner-never-seated' AS warning
+FROM (SELECT DISTINCT room, life FROM on_air_steps WHERE is_seats) AS with_seats LEFT JOIN owners USING (room, life)
+GROUP BY room, life HAVING bool_or(was_seated) IS NOT TRUE OR bool_or(has_bot AND NOT was_seated)
+UNION
+SELECT room, life, 'report-missing' FROM changes WHERE found
+UNION
+SELECT room, life, 'report-missing' FROM presence LEFT JOIN owners USING (room, life, account)
+WHERE (seatings > 0 OR was_seated IS NOT NULL) AND CASE
+  WHEN occurred = previous_time AND cause IS NOT DISTINCT FROM previous_cause THEN false
+  WHEN cause = 'HeartbeatRecover' THEN previous_cause IS DISTINCT FROM 'HeartbeatInterrupt'
+  WHEN change = 'online' THEN previous_change = 'online'
+  ELSE previous_change = 'offline' AND seatings = previous_seatings AND (cause IS NOT DISTINCT FROM previous_cause OR cause = 'HeartbeatInterrupt')
+END;
+
+-- One row per period in which an account was on air: it held a seat and was not reported offline. `since` and `until` enclose the certain
+-- part of the period. While the account is on air, `until` is the current time and `ended_by` is NULL.
+CREATE OR REPLACE VIEW on_air AS
 -- Taking a seat implies being online, unless the account may have gone offline after taking it.
-marked AS (
+WITH marked AS (
   SELECT *, count(CASE WHEN change NOT IN ('online', 'offline') THEN 1 END) OVER so_far AS seating,
     change = 'online' OR (change = 'seated' AND coalesce(max(CASE WHEN change = 'offline' THEN occurred END) OVER so_far < earliest,
       count(CASE WHEN change = 'offline' THEN 1 END) OVER so_far = 0)) AS comes_online
-  FROM changes WINDOW so_far AS (PARTITION BY room, life, account ORDER BY place)
+  FROM on_air_changes WINDOW so_far AS (PARTITION BY room, life, account ORDER BY place)
 ), states AS (
   SELECT *, CASE WHEN coalesce(max(CASE WHEN comes_online THEN place END) OVER so_far, 0)
       > coalesce(max(CASE WHEN change = 'offline' THEN place END) OVER so_far, 0)

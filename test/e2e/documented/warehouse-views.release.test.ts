@@ -89,7 +89,7 @@ const ledgers = [
     (time) => time > start - 10_000 && time < now - 86_400_000,
   )
   const times = fc
-    .tuple(fc.constantFrom(...eventTimes), fc.constantFrom(0, 1, -1, 200, 500, 150_000, 3_600_000))
+    .tuple(fc.constantFrom(...eventTimes), fc.constantFrom(0, 1, -1, -1000, -1001, 200, 500, 150_000, 3_600_000))
     .map(([time, offset]) => time + offset)
   const [onAirEvents] = fc.sample(arbitraryOnAirEvents(times), { seed: seed + n, numRuns: 1 })
   return { ...ledger, onAir: onAirEvents!.map((event) => ({ ...event, id: `${event.id}x${n}` })) }
@@ -317,6 +317,17 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     })
     expect(expected.length).toBeGreaterThan(1000)
     expect(sortRows(rows)).toEqual(sortRows(expected))
+  })
+
+  it('the views return the same on-air warnings as the API and the CSV export', () => {
+    const rows = query('SELECT room, life, warning FROM on_air_warnings')
+    const fromApi = broadcasts.flatMap(({ roomId, life, onAirWarnings }) => onAirWarnings.map((warning) => formatRow(roomId, life, warning)))
+    const fromCsv = csvRows.flatMap(({ roomId, life, onAirWarnings }) =>
+      onAirWarnings ? onAirWarnings.split('; ').map((warning) => formatRow(roomId, life, warning)) : [],
+    )
+    expect(fromApi.length).toBeGreaterThan(200)
+    expect(sortRows(rows)).toEqual(sortRows(fromApi))
+    expect(sortRows(rows)).toEqual(sortRows(fromCsv))
   })
 
   it("the views return the same figures for last month as the API's summary by owner", async () => {
