@@ -321,7 +321,9 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
 
   it('the views return the same on-air warnings as the API and the CSV export', () => {
     const rows = query('SELECT room, life, warning FROM on_air_warnings')
-    const fromApi = broadcasts.flatMap(({ roomId, life, onAirWarnings }) => onAirWarnings.map((warning) => formatRow(roomId, life, warning)))
+    const fromApi = broadcasts.flatMap(({ roomId, life, onAirWarnings }) =>
+      onAirWarnings.map((warning) => formatRow(roomId, life, warning)),
+    )
     const fromCsv = csvRows.flatMap(({ roomId, life, onAirWarnings }) =>
       onAirWarnings ? onAirWarnings.split('; ').map((warning) => formatRow(roomId, life, warning)) : [],
     )
