@@ -815,8 +815,11 @@ var verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }) => {
 var ed25519 = Uint8Array.of(1);
 /** The DER prefix of an Ed25519 public key (RFC 8410 §4). The 32 key bytes follow it. */
 var derPrefix = Uint8Array.of(48, 42, 48, 5, 6, 3, 43, 101, 112, 3, 33, 0);
+var toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 /** Formats the first 4 bytes as a key ID of 8 hex digits. */
-var readKeyId = (bytes) => Array.from(bytes.subarray(0, 4), (byte) => byte.toString(16).padStart(2, "0")).join("");
+var readKeyId = (bytes) => toHex(bytes.subarray(0, 4));
+/** Returns the SHA-256 hash of a key in DER form, in groups of eight hex digits. A key ID is too short to rule out a forged key. */
+var getKeyFingerprint = ({ publicKey }) => toHex(sha256(joinBytes([derPrefix, exportRawPublicKey(publicKey)]))).replaceAll(/.{8}(?!$)/g, "$& ");
 /** @throws TypeError if the key is not an Ed25519 public key, or the name is empty or contains whitespace or a plus sign. */
 var createNoteVerifier = (name, publicKey) => {
 	if (!isValidKeyName(name)) throw new TypeError(`${JSON.stringify(name)} is not a valid key name`);
@@ -1019,6 +1022,304 @@ var parseRestoreRecord = (event) => {
 var isMissingEventList = (value) => Array.isArray(value) && value.every((range) => typeof range?.stream === "string" && Number.isSafeInteger(range.from) && (range.to === null || Number.isSafeInteger(range.to)));
 /** Returns true if the record lists every event of the range as missing. */
 var isRangeRecordedAsMissing = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity));
+var factTypeSet = /* @__PURE__ */ new Set([
+	"RoomCreated",
+	"RoomUpdated",
+	"OwnerChanged",
+	"RoomDestroyed",
+	"RoomMetadataSet",
+	"RoomMetadataDeleted",
+	"RoomAdminsChanged",
+	"RoomObserved"
+]);
+var isFact = (event) => factTypeSet.has(event.type);
+/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
+var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
+// libs/room/src/lost-lives.ts
+/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
+var sameEndToleranceMs = 6e4;
+var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
+/**
+* True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
+* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
+* delayed report of the first destruction.
+* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
+*/
+var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
+	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
+};
+/**
+* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+* @param start The index of the first event after the room was previously destroyed.
+* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+* reconciliation check that found the room.
+*/
+var findStartOfUnreportedLife = (sorted, start, endedAt) => {
+	for (let index = start; index < sorted.length; index += 1) {
+		const { summary } = sorted[index];
+		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
+		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
+	}
+};
+/**
+* Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
+* event that shows that the room did not exist.
+*/
+var findFirstFact = (sorted, start, destroyIndex) => {
+	const destroyedAt = sorted[destroyIndex].summary.occurredAt;
+	let first = destroyIndex;
+	for (let index = destroyIndex - 1; index >= start; index -= 1) {
+		const { type, exists, occurredAt } = sorted[index].summary;
+		if (type === "RoomDestroyed" || exists === false && isMuchLater(destroyedAt, occurredAt)) break;
+		if (exists !== false) first = index;
+	}
+	return first;
+};
+/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
+var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
+/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
+var withPlausibleTime = (times) => {
+	const { occurredAt, timeSource, recordedAt } = times;
+	if (!(timeSource === "eventTime" || timeSource === "createTime") || isPlausibleTime(occurredAt, recordedAt)) return times;
+	return {
+		...times,
+		occurredAt: recordedAt,
+		timeSource: "received",
+		claimedAt: occurredAt
+	};
+};
+/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
+var getReportedOwners = ({ data }) => {
+	const { from, to, owner, lastInfo, exists } = data;
+	return {
+		from,
+		to: to ?? owner ?? lastInfo?.owner,
+		exists
+	};
+};
+var summarizeFact = (fact) => {
+	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
+	const { from, to, exists } = getReportedOwners(fact);
+	return {
+		eventId: fact.id,
+		type: fact.type,
+		occurredAt,
+		occurredAfter,
+		timeSource,
+		source,
+		from,
+		to,
+		exists
+	};
+};
+/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
+var rankByType = {
+	RoomCreated: 0,
+	RoomMetadataSet: 1,
+	RoomMetadataDeleted: 1,
+	RoomAdminsChanged: 1,
+	RoomUpdated: 2,
+	OwnerChanged: 3,
+	RoomObserved: 4,
+	RoomDestroyed: 5
+};
+var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
+	eventId,
+	type,
+	occurredAt
+});
+/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
+var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) || compareStrings(a.eventId, b.eventId);
+/** Returns the later of two timestamps, which must have the same format. */
+var maxTimestamp = (a, b) => a > b ? a : b;
+/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
+var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
+/** The lifecycle state of a room before its first event. */
+var initialLifecycle = {
+	life: 0,
+	isOpen: false
+};
+/**
+* Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
+* lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
+*/
+var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
+	const { type, exists } = summary;
+	const foundNoRoom = type === "RoomObserved" && exists === false;
+	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
+	return {
+		fact,
+		summary,
+		at,
+		life: beginsLife ? life + 1 : life,
+		beginsLife,
+		afterDestroy: !beginsLife && !isOpen && !foundNoRoom
+	};
+};
+/**
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
+* special handling:
+*
+* - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
+* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
+*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
+* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
+*   room.
+*
+* @param initial The room's lifecycle state before the first event.
+*/
+var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
+	return [...iterateRoomTimeline([...facts].map((fact) => ({
+		fact,
+		summary: summarize(fact)
+	})), initial)];
+};
+/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
+function* iterateRoomTimeline(facts, initial = initialLifecycle) {
+	const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary));
+	const deferredCreates = [];
+	let lifecycle = initial;
+	let { owner } = initial;
+	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
+	const place = ({ fact, summary }, at, beginsLostLife = false) => {
+		const next = beginsLostLife ? {
+			fact,
+			summary,
+			at,
+			life: lifecycle.life + 1,
+			beginsLife: true,
+			afterDestroy: false
+		} : createNextTimelineEntry(lifecycle, fact, summary, at);
+		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
+		const previousOwner = next.beginsLife ? void 0 : owner;
+		owner = isOpen ? summary.to ?? previousOwner : void 0;
+		lifecycle = {
+			life: next.life,
+			isOpen
+		};
+		return next;
+	};
+	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
+	for (let index = 0; index < sorted.length; index += 1) {
+		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
+		const next = sorted[index];
+		const { type, occurredAt } = next.summary;
+		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
+			deferredCreates.push(next);
+			continue;
+		}
+		const placed = place(next, occurredAt, index === lostLifeStart);
+		yield placed;
+		if (type !== "RoomDestroyed") continue;
+		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
+		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
+	}
+}
+/**
+* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
+* which is rare for a timestamp with millisecond precision.
+*/
+var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
+/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
+var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
+/**
+* Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
+* callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
+* @param reportedAt The time of the last event that reported the old value.
+*/
+var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) => {
+	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
+	return maxTimestamp(reportedAt, occurredAfter);
+};
+var isDestroyedWithinSecond = (sorted, index, create) => {
+	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return true;
+		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
+	}
+	return false;
+};
+/**
+* Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
+* to Carla". The array is modified in place.
+*/
+var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
+	const { type, occurredAt } = sorted[index].summary;
+	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
+	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
+	let end = index + 2;
+	while (isTied(sorted[end])) end += 1;
+	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
+	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
+};
+/**
+* Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
+* owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
+* same time, each of their previous owners is a candidate.
+*
+* Events after the room's destruction are ignored, so that they cannot change its last owner.
+*/
+var findExpectedFinalOwners = (sorted, start, isOpen) => {
+	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
+	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
+	const next = sorted[nextIndex]?.summary;
+	if (!next || next.type === "RoomCreated") return [];
+	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
+	const owners = [];
+	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
+	return owners;
+};
+/**
+* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
+*/
+var maxExhaustiveChainLength = 8;
+/**
+* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
+* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
+* @param owner The owner before the changes, if known.
+* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
+*/
+var orderAsChain = (tied, owner, finalOwners) => {
+	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
+	const cache = /* @__PURE__ */ new Map();
+	const findBestChain = (remaining, previousOwner) => {
+		if (remaining.length === 0) return {
+			order: [],
+			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
+		};
+		const key = JSON.stringify([remaining, previousOwner]);
+		const cached = cache.get(key);
+		if (cached) return cached;
+		const [best] = remaining.map((next) => {
+			const { from, to } = tied[next].summary;
+			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
+			const others = remaining.filter((index) => index !== next);
+			const rest = findBestChain(others, to);
+			return {
+				order: [next, ...rest.order],
+				leadingGap,
+				gaps: leadingGap + rest.gaps
+			};
+		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
+		cache.set(key, best);
+		return best;
+	};
+	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
+};
+/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
+var orderAsChainGreedily = (tied, owner) => {
+	const remaining = [...tied];
+	const ordered = [];
+	while (remaining.length > 0) {
+		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
+		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
+		ordered.push(...remaining.splice(Math.max(0, next), 1));
+	}
+	return ordered;
+};
+/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
+var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
 // libs/room/src/on-air/events.ts
 var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
 var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
@@ -1026,6 +1327,579 @@ var onAirStreamPrefix = "onAir-";
 var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
 var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
+/** Extracts the room ID from the name of a room stream. */
+var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
+/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
+var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
+// libs/room/src/field-checks.ts
+var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+var isString$1 = (value) => typeof value === "string";
+var isNumber = (value) => typeof value === "number";
+var isBoolean$1 = (value) => typeof value === "boolean";
+var isTime = (value) => typeof value === "string" && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value));
+var optional$1 = (check) => (value) => value === void 0 || check(value);
+var oneOf = (...values) => (value) => values.includes(value);
+var arrayOf = (check) => (value) => Array.isArray(value) && value.every(check);
+var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
+/** Unknown fields are allowed, because a newer release may add them. */
+var objectWith = (checksByName) => {
+	const checks = Object.entries(checksByName);
+	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
+};
+var optionalString$1 = optional$1(isString$1);
+/** Accepts a string or `null`, because erased text is stored as `null`. */
+var isText = (value) => value === null || isString$1(value);
+var optionalText = optional$1(isText);
+var optionalNumber = optional$1(isNumber);
+var optionalBoolean = optional$1(isBoolean$1);
+// libs/room/src/validate-event.ts
+var infoFields = {
+	roomName: optionalText,
+	maxMemberCount: optionalNumber,
+	isMessageDisabled: optionalBoolean,
+	coverUrl: optionalText,
+	category: optional$1(arrayOf(isNumber)),
+	activityStatus: optionalNumber,
+	isPublicVisible: optionalBoolean,
+	takeSeatMode: optionalString$1,
+	notice: optionalText,
+	roomType: optionalString$1,
+	seatTemplate: optionalString$1,
+	isSeatEnabled: optionalBoolean,
+	maxSeatCount: optionalNumber,
+	customInfo: optionalText,
+	backgroundUrl: optionalText,
+	isUnlimitedRoomEnabled: optionalBoolean
+};
+var statisticsFields = {
+	totalViewers: optionalNumber,
+	totalGiftsSent: optionalNumber,
+	totalGiftCoins: optionalNumber,
+	totalUniqueGiftSenders: optionalNumber,
+	totalLikesReceived: optionalNumber
+};
+var info = objectWith(infoFields);
+var statistics = optional$1(objectWith(statisticsFields));
+var vendor = objectWith({
+	requestId: optionalString$1,
+	errorCode: optionalNumber,
+	errorInfo: optionalText
+});
+var requestedBy = objectWith({
+	kind: isString$1,
+	id: isString$1,
+	onBehalfOf: optionalString$1
+});
+var request = {
+	operationId: isString$1,
+	roomId: isString$1,
+	parameters: objectWith({
+		...infoFields,
+		owner: optionalString$1,
+		newOwner: optionalString$1
+	}),
+	reason: optionalText,
+	requestedBy
+};
+var dataFields = {
+	RoomCreated: {
+		roomId: isString$1,
+		owner: optionalString$1,
+		info
+	},
+	RoomUpdated: {
+		roomId: isString$1,
+		info
+	},
+	OwnerChanged: {
+		roomId: isString$1,
+		from: optionalString$1,
+		to: isString$1
+	},
+	RoomDestroyed: {
+		roomId: isString$1,
+		cause: isText,
+		statistics,
+		lastInfo: optional$1(objectWith({
+			...infoFields,
+			owner: optionalString$1
+		}))
+	},
+	RoomMetadataSet: {
+		roomId: isString$1,
+		entries: (value) => isObject$1(value) && Object.values(value).every(isText)
+	},
+	RoomMetadataDeleted: {
+		roomId: isString$1,
+		keys: arrayOf(isString$1)
+	},
+	RoomAdminsChanged: {
+		roomId: isString$1,
+		change: oneOf("add", "delete"),
+		admins: arrayOf(isString$1)
+	},
+	RoomObserved: {
+		roomId: isString$1,
+		exists: isBoolean$1,
+		owner: optionalString$1,
+		info: optional$1(info)
+	},
+	RoomCreationRequested: request,
+	RoomUpdateRequested: request,
+	OwnerChangeRequested: request,
+	RoomDestructionRequested: request,
+	RequestAccepted: {
+		operationId: isString$1,
+		vendor,
+		statistics
+	},
+	RequestRejected: {
+		operationId: isString$1,
+		vendor,
+		cause: optionalString$1
+	},
+	RequestUnresolved: {
+		operationId: isString$1,
+		cause: isString$1,
+		vendor: optional$1(vendor)
+	},
+	SubjectErased: { erasureId: isString$1 },
+	LivesEmptied: { erasureId: isString$1 },
+	AnomalyReviewed: {
+		eventId: isString$1,
+		kinds: arrayOf(isString$1),
+		note: isText,
+		requestedBy
+	}
+};
+var onAirDataFields = {
+	SeatsChanged: {
+		roomId: isString$1,
+		seats: arrayOf(objectWith({
+			index: isNumber,
+			account: isText
+		}))
+	},
+	PresenceChanged: {
+		roomId: isString$1,
+		accounts: arrayOf(isString$1),
+		online: isBoolean$1,
+		cause: isText
+	}
+};
+var toChecksByType = (fieldsByType) => new Map(Object.entries(fieldsByType).map(([type, fields]) => [type, Object.entries(fields)]));
+var roomDataChecks = toChecksByType(dataFields);
+toChecksByType(onAirDataFields);
+var metadataChecks = Object.entries({
+	schema: (value) => Number.isInteger(value) && value >= 1,
+	occurredAt: isTime,
+	recordedAt: isTime,
+	source: isString$1,
+	timeSource: isString$1,
+	actor: objectWith({
+		kind: isString$1,
+		id: isString$1
+	}),
+	occurredAfter: optional$1(isTime),
+	claimedAt: optionalString$1,
+	operationId: optionalString$1,
+	callback: optional$1(objectWith({
+		command: isString$1,
+		body: isString$1,
+		receivedAt: optional$1(isTime)
+	}))
+});
+/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
+var emptiedMetadataChecks = Object.entries({
+	recordedAt: isTime,
+	erasure: objectWith({
+		id: isString$1,
+		commitment: isString$1
+	})
+});
+/**
+* Checks that an event has the metadata fields that all releases write to audited streams.
+* @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
+*/
+var findMetadataDefect = ({ type, metadata }) => {
+	const field = findInvalidField$1(metadata, type === "Emptied" ? emptiedMetadataChecks : metadataChecks);
+	return field === void 0 ? void 0 : `metadata.${field} is missing or invalid`;
+};
+/**
+* Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
+* accept everything that any release has written.
+* @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
+*/
+var findRoomEventDefect = (roomId, event) => findDefect(roomId, event, roomDataChecks);
+var findDefect = (roomId, event, dataChecksByType) => {
+	const metadataDefect = findMetadataDefect(event);
+	const { schema, erasure } = event.metadata;
+	if (metadataDefect !== void 0 || Number(schema) > 1 || event.type === "Emptied") return metadataDefect;
+	const checks = dataChecksByType.get(event.type);
+	if (!checks) return "the event type is unknown";
+	const data = event.data;
+	const field = findInvalidField$1(data, checks);
+	if (field !== void 0) return `data.${field} is missing or invalid`;
+	const { roomId: roomIdInData = roomId } = data;
+	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
+	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
+};
+// libs/room/src/evidence.ts
+/** Compares two field values, which are scalars or short lists of integers. */
+var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
+// libs/room/src/room.ts
+/**
+* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
+* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
+* property access.
+*/
+var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
+	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
+	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
+	const { receivedAt, receivedFrom } = callback ?? {};
+	const isImported = receivedFrom === "import";
+	return {
+		id,
+		type,
+		data,
+		revision,
+		metadata: {
+			occurredAt,
+			recordedAt,
+			timeSource,
+			claimedAt,
+			occurredAfter,
+			source,
+			actor,
+			operationId,
+			attribution,
+			erasure
+		},
+		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
+		backfilled: receivedAt !== void 0 || isImported ? {
+			receivedAt,
+			isImported
+		} : void 0
+	};
+};
+/**
+* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
+* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
+*/
+var sortAndDeduplicate = (facts) => {
+	const sorted = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
+	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
+	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
+	const duplicates = new Set(laterCopies);
+	return sorted.filter((fact) => !duplicates.has(fact));
+};
+/**
+* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
+* callback's raw bytes, because their duplicates can have different IDs.
+*/
+var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
+	type,
+	metadata.occurredAt,
+	data,
+	metadata.actor
+]);
+// libs/room/src/as-of.ts
+/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
+var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
+/** True if an event that occurred at `time` passes the `at` filter. */
+var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
+/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
+var groupByRoomLife = (placed) => {
+	const lives = [];
+	let lastAbsentAt = null;
+	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
+		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
+		if (effective.length === 0) continue;
+		const { summary, at } = effective[0];
+		const previous = lives.at(-1);
+		if (previous && !previous.end) lives[lives.length - 1] = {
+			...previous,
+			end: endBetween(previous.placed.at(-1).at, at)
+		};
+		lives.push({
+			life,
+			placed: effective,
+			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
+			end: getLifeEnd(effective)
+		});
+		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
+	}
+	return lives;
+};
+var endBetween = (after, by) => after < by ? { untilWithin: {
+	after,
+	by
+} } : { until: by };
+var getLifeEnd = (effective) => {
+	const { summary, at } = effective.at(-1);
+	if (summary.type !== "RoomDestroyed") return;
+	if (!isDestroyEventFromReconciliation(summary)) return { until: at };
+	const previous = effective.at(-2);
+	return { untilWithin: {
+		after: previous ? getEarliestChangeTime(summary, previous.at) : null,
+		by: at
+	} };
+};
+/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
+var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
+/**
+* Splits a broadcast into intervals in which a field had a single value.
+* @param getValue Returns the value that an event reports for the field, if any.
+*/
+var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
+	const spans = [];
+	/** The last time at which the field's most recent value was confirmed. */
+	let lastKnownAt = earliestStart;
+	for (const reportedBy of placed) {
+		const value = getValue(reportedBy);
+		if (value === void 0) continue;
+		const { summary, at } = reportedBy;
+		const isChange = hasExactChangeTime(summary);
+		const reportedFrom = isChange ? summary.from : void 0;
+		const latest = spans.at(-1);
+		if (latest && !isChange && isSameValue(value, latest.value)) {
+			lastKnownAt = at;
+			continue;
+		}
+		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
+			spans.pop();
+			lastKnownAt = latest.sinceWithin?.after ?? null;
+		}
+		const previous = spans.at(-1);
+		if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) lastKnownAt = getEarliestChangeTime(summary, lastKnownAt);
+		const bounds = {
+			after: lastKnownAt,
+			by: at
+		};
+		const isGap = reportedFrom !== void 0 && !(previous && isSameValue(reportedFrom, previous.value));
+		const isChangeMissing = isGap || !isChange;
+		if (previous) setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at });
+		if (isGap) spans.push({
+			value: reportedFrom,
+			from: null,
+			since: null,
+			sinceWithin: bounds,
+			until: at,
+			untilWithin: void 0,
+			link: "inferred",
+			reportedBy
+		});
+		spans.push({
+			value,
+			from: reportedFrom ?? (isChange && previous ? previous.value : null),
+			since: isChange ? at : null,
+			sinceWithin: isChange ? void 0 : bounds,
+			until: null,
+			untilWithin: void 0,
+			link: getLink(summary, previous === void 0, isChangeMissing),
+			reportedBy
+		});
+		lastKnownAt = at;
+	}
+	const last = spans.at(-1);
+	if (end && last) setSpanEnd(last, end);
+	return spans;
+};
+var getLink = ({ type }, isFirst, isChangeMissing) => {
+	if (type === "RoomDestroyed") return "inferred";
+	if (isFirst) return "first";
+	return isChangeMissing ? "gap" : "continuous";
+};
+/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
+var isAfterUnreportedChange = ({ link, from }, previous) => previous !== void 0 && (link === "inferred" || link === "gap" && from === null);
+/**
+* True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
+* by the time of the event.
+*/
+var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type !== "RoomObserved" && source !== "reconciliation";
+/**
+* True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
+* For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
+* between. If `value` is Ben, the result is false.
+*/
+var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
+/**
+* True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
+* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
+*/
+var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
+/** Sets the end of a span in place, overwriting the existing end if there is one. */
+var setSpanEnd = (span, end) => {
+	span.until = "until" in end ? end.until : null;
+	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
+};
+/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
+var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
+// libs/room/src/owner-trail.ts
+/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
+/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
+var toOwnerTrailEntry = (fact) => {
+	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
+	const { revision } = fact;
+	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
+	const imported = isImported(fact) || void 0;
+	return {
+		...summarizeFact(fact),
+		revision,
+		occurredAfter,
+		claimedAt,
+		recordedAt,
+		actor,
+		operationId,
+		attribution,
+		imported,
+		...cause
+	};
+};
+/**
+* Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
+* @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
+* @param initial The room's lifecycle state before the first entry.
+*/
+var readOwnerTrail = (entries, asOf = {}, initial) => {
+	const items = getOwnerTrailAsOf(buildTrailItems(groupByRoomLife(buildRoomTimeline([...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime), (entry) => entry, initial)), asOf.at), asOf.at);
+	const gaps = findGaps(items);
+	return {
+		items,
+		continuous: gaps.length === 0,
+		gaps
+	};
+};
+/**
+* Returns one owner trail item for each ownership period in the given broadcasts.
+* @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
+*/
+var buildTrailItems = (lives, at) => lives.flatMap((life) => {
+	const spans = getOwnerPeriodsInLife(life);
+	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
+	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
+});
+/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
+var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
+/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
+var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
+	snapshot,
+	emptied
+})).items;
+/**
+* Finds the owner changes in one broadcast that were recorded after a newer change.
+* @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
+*/
+var findLateChanges = (placed, spanStarts) => {
+	const late = /* @__PURE__ */ new Set();
+	let lowestLaterRevision = Infinity;
+	for (const placedFact of placed.toReversed()) {
+		const { type, revision } = placedFact.fact;
+		if (type !== "OwnerChanged" && !spanStarts.has(placedFact)) continue;
+		if (lowestLaterRevision < revision) late.add(placedFact);
+		lowestLaterRevision = Math.min(lowestLaterRevision, revision);
+	}
+	return late;
+};
+/**
+* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
+* the owner.
+*/
+var unknownActor = {
+	kind: "system",
+	id: "unknown"
+};
+var toTrailItem = (life, span, isLate) => {
+	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
+	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
+	const isInferred = link === "inferred";
+	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
+	return {
+		life,
+		from,
+		to,
+		since,
+		sinceWithin,
+		until,
+		untilWithin,
+		timeSource,
+		occurredAfter,
+		claimedAt,
+		actor,
+		source,
+		imported,
+		operationId,
+		attribution,
+		eventId,
+		recordedAt,
+		revision,
+		link,
+		late: !isInferred && isLate
+	};
+};
+var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
+var hasBegun = ({ since, sinceWithin }, at) => hasPassed(since, sinceWithin, at) ?? "yes";
+var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at) ?? "no";
+/**
+* Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
+* both are missing.
+*/
+var hasPassed = (time, bounds, at) => {
+	if (time !== null) return time <= at ? "yes" : "no";
+	if (!bounds) return;
+	if (bounds.by <= at) return "yes";
+	return isWithinBounds(at, bounds) ? "maybe" : "no";
+};
+/** Removes the end of a period that had not yet ended at `at`. */
+var reopenIfNotEnded = (item, at) => {
+	if (hasEnded(item, at) !== "no") return item;
+	const { untilWithin: _, ...rest } = item;
+	return {
+		...rest,
+		until: null
+	};
+};
+/** Formats time bounds for display, such as "unknown between … and …". */
+var describeTimeBounds = ({ after, by }) => after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`;
+/** Returns the uncertain periods of an owner trail in chronological order. */
+var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
+	const { life, to, sinceWithin, untilWithin, eventId } = item;
+	const caveats = [];
+	if (sinceWithin) {
+		const previous = items[index - 1]?.life === life ? items[index - 1] : void 0;
+		const owners = previous === void 0 ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`;
+		const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`;
+		const gap = previous && isAfterUnreportedChange(item, previous) ? {
+			life,
+			expected: previous.to,
+			found: to,
+			eventId
+		} : void 0;
+		caveats.push({
+			bounds: sinceWithin,
+			note: {
+				eventId,
+				text
+			},
+			gap
+		});
+	}
+	const isLastOfLife = items[index + 1]?.life !== life;
+	if (untilWithin && isLastOfLife) caveats.push({
+		bounds: untilWithin,
+		note: {
+			eventId,
+			text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.`
+		}
+	});
+	return caveats;
+});
+// libs/room/src/owner-changes.ts
+/** Returns the items of an owner trail, in order, except the first owner of each broadcast. */
+var selectOwnerChanges = (trail) => trail.filter(({ life }, index) => trail[index - 1]?.life === life).map((item) => ({
+	at: item.since ?? item.sinceWithin.by,
+	...item
+}));
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
@@ -1527,11 +2401,29 @@ var englishMessages = {
 	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. The loss is documented in restore {number}.",
 	"room-with-gaps": "Warning: some revisions of this room are missing from the export, because the store removed them.",
 	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
+	fingerprint: "Key fingerprint (SHA-256): {fingerprint}",
+	"compare-fingerprint": "Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.",
+	"owner-changes": "Owner changes in these events: {count}.",
+	"some-owner-changes": "Owner changes in these events: {count}. A change that can be inferred only with events outside the filter is not listed.",
+	"too-many-owners": "The owner changes are not listed, because more than {limit} events name an owner. Export one room or a shorter period to read them.",
+	"more-owner-changes": "… and {count} more. Add --all-owner-changes to list them all.",
+	"owner-changed": "{at}: room {roomId} passed from {from} to {to}.",
+	"owner-set": "{at}: room {roomId} passed to {to}.",
+	"owner-found": "By {at}: room {roomId} passed to {to}. No callback reported this change.",
+	"owner-found-between": "Between {after} and {at}: room {roomId} passed to {to}. No callback reported this change, and there may have been others.",
+	"changed-by": "Changed by {actor}.",
+	"requested-by": "Requested by {requester}.",
+	"probably-requested-by": "Probably requested by {requester}.",
+	"on-behalf-of": "{id} for {onBehalfOf}",
+	reason: "Reason: {reason}.",
+	imported: "The event was imported from a file on {recordedAt}.",
+	joined: "{first} {second}",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
 	"invalid-key": "The key cannot be used: {why}.",
 	"invalid-rotations": "The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.",
+	"is-archive": "{file} is an archive, so extract it first, and then verify export.ndjson.",
 	unreadable: "{file} cannot be read. Choose it again.",
 	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
 };
@@ -1771,6 +2663,129 @@ var createErasedEventIndex = () => {
 	};
 };
 var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
+// libs/audit/src/export/verify/owner-changes.ts
+var ownerFactTypes = [
+	"RoomCreated",
+	"OwnerChanged",
+	"RoomObserved",
+	"RoomDestroyed"
+];
+/** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
+var defaultMaxEvents = 1e5;
+/** Collects the events that name owners, and describes the owner changes that they show. It uses the same rules as the owner trail. */
+var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
+	const factsByRoom = /* @__PURE__ */ new Map();
+	const requestsByOperation = /* @__PURE__ */ new Map();
+	let eventCount = 0;
+	return {
+		/** The content has not been verified yet, so it may have any shape. */
+		add: (content) => {
+			const { stream, type } = content;
+			const isRelevant = stream.startsWith("room-") && (ownerFactTypes.includes(type) || type === "OwnerChangeRequested");
+			const roomId = parseRoomStreamName(stream);
+			if (!isRelevant || eventCount > maxEvents || findRoomEventDefect(roomId, content) !== void 0) return;
+			eventCount += 1;
+			const event = content;
+			if (event.type === "OwnerChangeRequested") requestsByOperation.set(event.data.operationId, event.data);
+			else if (isFact(event)) {
+				const facts = factsByRoom.get(roomId) ?? [];
+				facts.push(toInMemoryFact({
+					...event,
+					data: getReportedOwners(event)
+				}));
+				factsByRoom.set(roomId, facts);
+			}
+		},
+		/** Returns a heading, and one sentence per owner change, oldest first. */
+		describe: (filter) => {
+			if (eventCount > maxEvents) return {
+				heading: {
+					code: "too-many-owners",
+					values: { limit: maxEvents }
+				},
+				sentences: []
+			};
+			const sentences = [...factsByRoom].flatMap(([roomId, facts]) => findChanges(sortAndDeduplicate(facts), filter).map((change) => ({
+				roomId,
+				change
+			}))).toSorted((a, b) => compareStrings(a.change.at, b.change.at)).map(({ roomId, change }) => describeChange(roomId, change, requestsByOperation.get(change.operationId)));
+			return {
+				heading: {
+					code: hasWholeTrails(filter) ? "owner-changes" : "some-owner-changes",
+					values: { count: sentences.length }
+				},
+				sentences
+			};
+		}
+	};
+};
+/** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
+var hasConsecutiveFacts = ({ account, subject, types = ownerFactTypes }) => account === void 0 && subject === void 0 && ownerFactTypes.every((type) => types.includes(type));
+var hasWholeTrails = (filter) => hasConsecutiveFacts(filter) && filter.from === void 0;
+var findChanges = (facts, filter) => {
+	if (hasWholeTrails(filter)) return selectOwnerChanges(getOwnerTrailItems({ facts }));
+	return (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).flatMap((run) => {
+		const trail = getOwnerTrailItems({ facts: run });
+		const [first] = trail;
+		const beginsWithChange = first?.link === "first" && run[0].type === "OwnerChanged";
+		const changes = selectOwnerChanges(trail);
+		return beginsWithChange ? [{
+			...first,
+			at: run[0].metadata.occurredAt
+		}, ...changes] : changes;
+	});
+};
+var describeChange = (roomId, change, request) => {
+	const { at, from, to, sinceWithin, actor, attribution, imported, recordedAt } = change;
+	const values = {
+		at,
+		roomId,
+		from: from ?? "",
+		to,
+		after: sinceWithin?.after ?? ""
+	};
+	const parts = [];
+	if (sinceWithin) parts.push({
+		code: sinceWithin.after === null ? "owner-found" : "owner-found-between",
+		values
+	});
+	else parts.push({
+		code: from === null ? "owner-set" : "owner-changed",
+		values
+	});
+	if (request) {
+		const { id, onBehalfOf } = request.requestedBy;
+		const requester = onBehalfOf === void 0 ? id : {
+			code: "on-behalf-of",
+			values: {
+				id,
+				onBehalfOf
+			}
+		};
+		parts.push({
+			code: attribution === "ambiguous" ? "probably-requested-by" : "requested-by",
+			values: { requester }
+		});
+	} else if (actor.kind !== "system") parts.push({
+		code: "changed-by",
+		values: { actor: actor.id }
+	});
+	if (request?.reason) parts.push({
+		code: "reason",
+		values: { reason: JSON.stringify(request.reason) }
+	});
+	if (imported) parts.push({
+		code: "imported",
+		values: { recordedAt }
+	});
+	return parts.reduce((first, second) => ({
+		code: "joined",
+		values: {
+			first,
+			second
+		}
+	}));
+};
 // libs/audit/src/export/verify/scan-export.ts
 /**
 * Reads every line once, and reports the problems that can be detected in a single line.
@@ -1780,6 +2795,7 @@ var scanExport = async (lines, findings, olderSize) => {
 	const hasher = createSha256Hasher();
 	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
+	const ownerChanges = createOwnerChangeCollector();
 	const hints = createLeafHashPrefixCollector();
 	const tree = createIncrementalTree();
 	let olderRoot = olderSize === 0 ? tree.root() : void 0;
@@ -1827,6 +2843,7 @@ var scanExport = async (lines, findings, olderSize) => {
 			if (head?.filtered) proofs.add(lastLine, row, head.size);
 			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
 			erasures.addRecord(row.content);
+			ownerChanges.add(row.content);
 			const restore = parseRestoreRecord(row.content);
 			if (restore) {
 				restores.push(restore);
@@ -1857,6 +2874,7 @@ var scanExport = async (lines, findings, olderSize) => {
 		olderRoot,
 		proofs,
 		erasures,
+		ownerChanges,
 		restores,
 		/** True if a stream in the export has missing revisions whose loss was acknowledged in a restore record. */
 		hasAcknowledgedGaps,
@@ -1953,9 +2971,9 @@ var createRowCheck = (head) => {
 /** Normalizes the line endings of a signed note. Editors and clipboards often convert them, or drop the final newline. */
 var normalizeNote = (note) => `${note.replace(/\r{0,9}\n|\r/g, "\n").trim()}\n`;
 /**
-* Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream. The result
-* depends only on SHA-256 and on the signatures of the checkpoint and the seal. The leaf hashes in the last line are used only to locate
-* an alteration.
+* Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream, and a
+* bounded amount for the owner changes. The result depends only on SHA-256 and on the signatures of the checkpoint and the seal.
+* The leaf hashes in the last line are used only to locate an alteration.
 */
 var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 	const findings = createFindingCollector();
@@ -1969,8 +2987,9 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 		values: { range: describeRange(range) }
 	});
 	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
+	const ok = findings.count() === 0;
 	return {
-		ok: findings.count() === 0,
+		ok,
 		/** False if nothing in the file looks like an export, so there was nothing to verify. */
 		isExport: scan.isExport,
 		/** Up to 100 findings, sorted by line. `count` is the total number of findings. */
@@ -1980,7 +2999,11 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 		filter: scan.head?.filter ?? {},
 		filtered: scan.head?.filtered ?? false,
 		checkpoint,
-		notes: [...buildNotes(scan, older), ...scan.erasures.notes()]
+		notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
+		/** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
+		fingerprint: ok && checkpoint ? getKeyFingerprint(trust(checkpoint.origin)[0]) : void 0,
+		/** Present only if the export is verified. */
+		ownerChanges: ok ? scan.ownerChanges.describe(scan.head.filter) : void 0
 	};
 };
 var checkContinuation = (findings, scan, current, older) => {
@@ -2055,6 +3078,30 @@ var buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }, head) =>
 	}
 	return notes;
 };
+/** Explains that a file is not an NDJSON export. */
+var describeOtherFormat = (file) => ({
+	code: /\.zip$/i.test(file) ? "is-archive" : "not-an-export",
+	values: { file }
+});
+/** Describes the key and the owner changes of a verified export. Show these messages after those of `describeVerdict`. */
+var describeEvidence = ({ fingerprint, ownerChanges }, maxOwnerChanges = Infinity) => {
+	if (fingerprint === void 0 || !ownerChanges) return [];
+	const { heading, sentences } = ownerChanges;
+	const omittedCount = sentences.length - maxOwnerChanges;
+	return [
+		{
+			code: "fingerprint",
+			values: { fingerprint }
+		},
+		{ code: "compare-fingerprint" },
+		heading,
+		...sentences.slice(0, maxOwnerChanges),
+		...omittedCount > 0 ? [{
+			code: "more-owner-changes",
+			values: { count: omittedCount }
+		}] : []
+	];
+};
 /** Converts a verification result to messages. The first message says whether verification succeeded. */
 var describeVerdict = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {
 	if (ok && checkpoint) return [
@@ -2101,6 +3148,8 @@ var readFileOption = ([option, file]) => {
 	}
 };
 // apps/cli/src/verify.ts
+/** More sentences than this would scroll the verdict off a terminal. */
+var defaultMaxOwnerChanges = 20;
 var withoutProgress = (_name, _total, work) => work(() => {});
 /**
 * Runs `room-ledger verify`. Returns exit code 0 if the export is verified, and 1 if verification fails.
@@ -2116,11 +3165,8 @@ var verifyExportFile = async (file, options, runWithProgress = withoutProgress) 
 		old,
 		allowUnsealed
 	}));
-	if (!verdict.isExport) throw new UserError(formatVerifierMessage({
-		code: "not-an-export",
-		values: { file: file === "-" ? "Standard input" : file }
-	}));
-	print(formatVerdict(verdict));
+	if (!verdict.isExport) throw new UserError(formatVerifierMessage(describeOtherFormat(file === "-" ? "Standard input" : file)));
+	print(formatVerdict(verdict, options.allOwnerChanges ? Infinity : defaultMaxOwnerChanges));
 	return verdict.ok ? 0 : 1;
 };
 var loadTrustedKeys = ({ key, rotations, origin }) => {
@@ -2145,8 +3191,8 @@ async function* readChunks(file, advance) {
 		throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error });
 	}
 }
-var formatVerdict = (verdict) => {
-	return `${describeVerdict(verdict).map((sentence, index) => `${index === 0 || verdict.ok || sentence.code === "more" ? "" : "- "}${formatVerifierMessage(sentence)}`).map(toSingleLine).join("\n")}\n`;
+var formatVerdict = (verdict, maxOwnerChanges) => {
+	return `${[...describeVerdict(verdict), ...describeEvidence(verdict, maxOwnerChanges)].map((sentence, index) => `${index === 0 || verdict.ok || sentence.code === "more" ? "" : "- "}${formatVerifierMessage(sentence)}`).map(toSingleLine).join("\n")}\n`;
 };
 // apps/cli/src/verifier.ts
 var usage = `node verify.mjs EXPORT.ndjson --key KEY [options]
@@ -2156,6 +3202,7 @@ var usage = `node verify.mjs EXPORT.ndjson --key KEY [options]
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
+  --all-owner-changes: list every owner change, instead of the first 20
 Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.`;
 var stringOption = { type: "string" };
 var parseCommandLine = () => {
@@ -2167,7 +3214,8 @@ var parseCommandLine = () => {
 				checkpoint: stringOption,
 				rotations: stringOption,
 				origin: stringOption,
-				"allow-unsealed": { type: "boolean" }
+				"allow-unsealed": { type: "boolean" },
+				"all-owner-changes": { type: "boolean" }
 			}
 		});
 	} catch (error) {
@@ -2175,11 +3223,12 @@ var parseCommandLine = () => {
 	}
 };
 await runCommand(() => {
-	const { positionals: [file, ...extraArguments], values: { key, "allow-unsealed": allowUnsealed, ...options } } = parseCommandLine();
+	const { positionals: [file, ...extraArguments], values: { key, "allow-unsealed": allowUnsealed, "all-owner-changes": allOwnerChanges, ...options } } = parseCommandLine();
 	if (file === void 0 || extraArguments.length > 0 || key === void 0) throw new UserError(usage);
 	return verifyExportFile(file, {
 		key,
 		allowUnsealed,
+		allOwnerChanges,
 		...options
 	});
 }, 2);

@@ -169,6 +169,7 @@ export const createProgram = (): Command => {
     .option('--rotations <file>', 'the response of GET /v1/audit/public-keys, which links an old key to the current one')
     .option('--origin <name>', 'the origin of the ledger that a PEM key belongs to')
     .option('--allow-unsealed', 'accept an export that has no seal, even though events may be missing from it')
+    .option('--all-owner-changes', 'list every owner change, instead of the first 20')
     .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
     .action(
       lazy(async () => {

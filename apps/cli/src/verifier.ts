@@ -11,6 +11,7 @@ const usage = `node verify.mjs EXPORT.ndjson --key KEY [options]
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
+  --all-owner-changes: list every owner change, instead of the first 20
 Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.`
 
 const stringOption = { type: 'string' } as const
@@ -25,6 +26,7 @@ const parseCommandLine = () => {
         rotations: stringOption,
         origin: stringOption,
         'allow-unsealed': { type: 'boolean' },
+        'all-owner-changes': { type: 'boolean' },
       },
     })
   } catch (error) {
@@ -35,10 +37,10 @@ const parseCommandLine = () => {
 await runCommand(() => {
   const {
     positionals: [file, ...extraArguments],
-    values: { key, 'allow-unsealed': allowUnsealed, ...options },
+    values: { key, 'allow-unsealed': allowUnsealed, 'all-owner-changes': allOwnerChanges, ...options },
   } = parseCommandLine()
   if (file === undefined || extraArguments.length > 0 || key === undefined) {
     throw new UserError(usage)
   }
-  return verifyExportFile(file, { key, allowUnsealed, ...options })
+  return verifyExportFile(file, { key, allowUnsealed, allOwnerChanges, ...options })
 }, 2)

@@ -2,6 +2,8 @@ import { createReadStream, existsSync, statSync } from 'node:fs'
 import {
   readExportLines,
   createTrustedKeyLookup,
+  describeEvidence,
+  describeOtherFormat,
   describeVerdict,
   formatVerifierMessage,
   parseRotationStatements,
@@ -19,7 +21,11 @@ export interface VerifyOptions {
   readonly rotations?: string | undefined
   readonly origin?: string | undefined
   readonly allowUnsealed?: boolean | undefined
+  readonly allOwnerChanges?: boolean | undefined
 }
+
+/** More sentences than this would scroll the verdict off a terminal. */
+const defaultMaxOwnerChanges = 20
 
 const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => {})
 
@@ -37,9 +43,9 @@ export const verifyExportFile = async (file: string, options: VerifyOptions, run
     verifyExport(readExportLines(readChunks(file, advance)), { trust, old, allowUnsealed }),
   )
   if (!verdict.isExport) {
-    throw new UserError(formatVerifierMessage({ code: 'not-an-export', values: { file: file === '-' ? 'Standard input' : file } }))
+    throw new UserError(formatVerifierMessage(describeOtherFormat(file === '-' ? 'Standard input' : file)))
   }
-  print(formatVerdict(verdict))
+  print(formatVerdict(verdict, options.allOwnerChanges ? Infinity : defaultMaxOwnerChanges))
   return verdict.ok ? 0 : 1
 }
 
@@ -78,8 +84,8 @@ async function* readChunks(file: string, advance: ProgressCallback): AsyncGenera
   }
 }
 
-const formatVerdict = (verdict: ExportVerdict): string => {
-  const sentences = describeVerdict(verdict).map(
+const formatVerdict = (verdict: ExportVerdict, maxOwnerChanges: number): string => {
+  const sentences = [...describeVerdict(verdict), ...describeEvidence(verdict, maxOwnerChanges)].map(
     (sentence, index) => `${index === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${formatVerifierMessage(sentence)}`,
   )
   // The report can quote untrusted text from the export.

@@ -17,6 +17,7 @@ const controllers = [
 ]
 /** Pages of events are sent as pre-serialized JSON, so their type cannot be inferred from the controller. */
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
+const ownerChangesPage = ['apps/service/src/audit/queries/list-owner-changes.handler.ts', 'OwnerChangesPage'] as const
 
 /** Lists the controller methods whose DTO declares `static readonly isOptional = true`. Nest describes every body as required. */
 const findMethodsWithOptionalBody = (modules: ModulesContainer): readonly string[] =>
@@ -39,6 +40,9 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
+    listOwnerChanges: ownerChangesPage,
+    listAuditOwnerChanges: ownerChangesPage,
+    listActivity: ['apps/service/src/audit/queries/list-activity.handler.ts', 'ActivityPage'],
     listBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
     sumBroadcasts: ['apps/service/src/broadcasts/queries/summarize-broadcasts.handler.ts', 'BroadcastSummary'],
   })

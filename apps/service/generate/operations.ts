@@ -107,6 +107,9 @@ const vendorReadProblems: readonly ProblemType[] = [
 ]
 const notFound: OperationDetails = { problems: ['not-found'] }
 const asOf: OperationDetails = { problems: ['not-found', 'room-not-known-at'] }
+const ownerChanges: OperationDetails = {
+  textExamples: { 'text/csv': 'at,roomId,roomName,life,from,to\r\n2026-03-26T17:29:16.000Z,live-42,Evening show,1,alice,bob\r\n' },
+}
 const cursorProblems: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
 /** These endpoints are public unless METRICS_SCOPE or DOCS_SCOPE restricts them. */
 const optionalAuthProblems: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
@@ -149,6 +152,10 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
   sumBroadcasts: { textExamples: { 'text/csv': 'key,broadcasts,seconds\r\nmaya,3,22800\r\n' } },
   listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
+  listOwnerChanges: ownerChanges,
+  listAuditOwnerChanges: ownerChanges,
+  listActivity: { textExamples: { 'text/csv': 'at,roomId,type\r\n2026-03-26T17:29:16.000Z,live-42,OwnerChangeRequested\r\n' } },
+  getEvidence: { problems: ['not-found', ...merkleTreeProblems], textExamples: { 'application/zip': 'PK…' } },
   getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
   getLatestCheckpoint: { problems: merkleTreeProblems, textExamples: { 'text/plain': exampleCheckpoint } },
   acknowledgeRestore: { problems: ['nothing-to-acknowledge', ...merkleTreeProblems] },

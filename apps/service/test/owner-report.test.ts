@@ -115,12 +115,14 @@ describe('the owner report', () => {
   })
 
   it('marks gaps in the owner trail, inferred owners, and inexact times', async () => {
-    const text = extractText(await getReport(livesWithGaps, { at: at(2.5 * hour) }))
-    expect(text).toContain('Owner uncertain: anna or eve')
+    const momentText = extractText(await getReport(livesWithGaps, { at: at(2.5 * hour) }))
+    expect(momentText).toContain('Owner uncertain: anna or eve')
+    expect(momentText).toContain('The owner trail has 1 gap')
+    const text = extractText(await getReport(livesWithGaps))
     expect(text).toContain('The owner trail has 2 gaps')
     expect(text).toContain('dora inferred from: unknown between 2026-03-26T17:00:00.000Z and 2026-03-26T17:00:09.000Z')
     expect(text).toContain(
-      'Room destroyed unknown between 2026-03-26T17:00:09.000Z and 2026-03-26T19:00:00.000Z Not reported. The room was created again later. Life 2',
+      'Room destroyed unknown between 2026-03-26T17:00:09.000Z and 2026-03-26T19:00:00.000Z Not reported. The room was created again later. Broadcast 2',
     )
   })
 

@@ -1,6 +1,6 @@
 /** Determines who owned a room at a given time. */
 import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter, type TimeInterval } from './as-of.js'
-import type { RecordedFact } from './events.js'
+import { isImported, type RecordedFact } from './events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import type { TimeBounds } from './room-state.js'
 import {
@@ -12,7 +12,11 @@ import {
 } from './timeline.js'
 
 /** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */
-export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
+export type OwnerLookupResult = {
+  readonly evidence: readonly string[]
+  /** Present if any of the evidence came from an imported file. */
+  readonly imported?: true
+} & (
   | ({ readonly is: 'owned'; readonly owner: string } & TimeInterval)
   /**
    * The owner was one of the candidates, or an account that was never reported. `firstHeard` is true if the first candidate is the
@@ -60,6 +64,14 @@ export const findOwnerInTrail = (
   nearbyFacts: readonly PlacedRecordedFact[],
   at: string,
 ): OwnerLookupResult => {
+  const result = determineOwner(items, nearbyFacts, at)
+  const hasImportedEvidence =
+    items.some(({ eventId, imported }) => imported && result.evidence.includes(eventId)) ||
+    nearbyFacts.some(({ fact }) => isImported(fact) && result.evidence.includes(fact.id))
+  return hasImportedEvidence ? { ...result, imported: true } : result
+}
+
+const determineOwner = (items: readonly OwnerTrailItem[], nearbyFacts: readonly PlacedRecordedFact[], at: string): OwnerLookupResult => {
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
   if (owner) {
     return { is: 'owned', owner: owner.to, ...toInterval(owner), evidence: [owner.eventId] }

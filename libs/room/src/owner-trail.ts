@@ -250,7 +250,7 @@ export interface UncertainOwnershipPeriod {
 }
 
 /** Returns the uncertain periods of an owner trail in chronological order. */
-export const findUncertainOwnershipPeriods = (items: readonly OwnerTrailItem[]): readonly UncertainOwnershipPeriod[] =>
+export const findUncertainOwnershipPeriods = (items: readonly Omit<OwnerTrailItem, 'revision'>[]): readonly UncertainOwnershipPeriod[] =>
   items.flatMap((item, index) => {
     const { life, to, sinceWithin, untilWithin, eventId } = item
     const caveats: UncertainOwnershipPeriod[] = []
@@ -273,5 +273,5 @@ export const hasUncertainPeriodBegun = ({ bounds }: UncertainOwnershipPeriod, at
   at === undefined || hasPassed(null, bounds, at) !== 'no'
 
 /** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
-export const describeOwnerGaps = (items: readonly OwnerTrailItem[]): readonly OwnershipGapNote[] =>
+export const describeOwnerGaps = (items: readonly Omit<OwnerTrailItem, 'revision'>[]): readonly OwnershipGapNote[] =>
   findUncertainOwnershipPeriods(items).map(({ note }) => note)

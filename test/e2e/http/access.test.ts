@@ -29,7 +29,7 @@ const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: R
   ['events:read', /./, /^\/v1\/(events|consumers)\b/],
   ['events:read', /PUT/, /^\/v1\/webhooks\b/],
   ['events:read or admin', /./, /^\/v1\/webhooks\b/],
-  ['rooms:read', /GET|HEAD/, /^\/v1\/(rooms|broadcasts|operations|accounts|search)\b/],
+  ['rooms:read', /GET|HEAD/, /^\/v1\/(rooms|broadcasts|operations|accounts|owner-changes|search)\b/],
 ]
 const getRequiredScope = ({ method, url }: Route): string | undefined =>
   requiredScopes.find(([, methods, urls]) => methods.test(method) && urls.test(url))?.[0]

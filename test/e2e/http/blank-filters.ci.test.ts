@@ -34,7 +34,7 @@ describe('a blank query parameter', () => {
     await world.api('get', '/v1/rooms').query({ minPosition: destroy.position }).expect(200)
     await summarize('/v1/audit/export', {})
     const { operationId, confirmation } = operation
-    examples = { roomId: 'blank', account: 'anna', name: 'blank', q: 'blank', operationId, eventId: confirmation.eventId }
+    examples = { roomId: 'blank', account: 'anna', person: 'pat', name: 'blank', q: 'blank', operationId, eventId: confirmation.eventId }
   })
   afterAll(() => world.close())
 

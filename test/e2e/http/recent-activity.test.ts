@@ -36,16 +36,19 @@ describe('the API for recent activity', () => {
     },
   )
 
-  it.each(['', '&lateMs=3600000'])('marks an owner change as routine only if the previous owner made it (%s)', async (options) => {
+  it.each(['', '&lateMs=3600000'])('marks only commands and the actions of an owner as routine (%s)', async (options) => {
     const listAnomalies = async (routine: boolean) => (await get(`/v1/audit/anomalies?routine=${routine}${options}`)).items
-    expect(await listAnomalies(true)).toMatchObject([{ roomId: 'own', actor: { id: 'anna' }, newOwner: 'ben', routine: true }])
+    expect(await listAnomalies(true)).toMatchObject([
+      { type: 'RoomDestructionRequested' },
+      { roomId: 'own', actor: { id: 'anna' }, newOwner: 'ben', routine: true },
+    ])
     expect(await listAnomalies(false)).toContainEqual(expect.objectContaining({ roomId: 'taken', newOwner: 'ben' }))
     expect(await listAnomalies(false)).not.toContainEqual(expect.objectContaining({ roomId: 'own' }))
   })
 
   it('counts routine anomalies as open unless they are filtered out', async () => {
     const { open } = await get('/v1/audit/anomalies/open')
-    expect(await get('/v1/audit/anomalies/open?routine=false')).toEqual({ open: open - 1 })
+    expect(await get('/v1/audit/anomalies/open?routine=false')).toEqual({ open: open - 2 })
   })
 
   it('shows the room ID of a recent callback, but hides it after the account in that ID is erased', async () => {

@@ -84,7 +84,7 @@ describe('every route', () => {
       '/v1/audit/report': `?roomId=${roomId}`,
       '/v1/audit/proofs/inclusion': `?eventId=${eventId}`,
     }
-    const streams = ['/v1/events/stream', '/v1/audit/export']
+    const streams = ['/v1/events/stream', '/v1/audit/export', '/v1/audit/evidence']
     const nonStreamingPaths = listApiPaths('GET').filter((path) => !streams.includes(path))
     for (const path of [...nonStreamingPaths, '/openapi.json', '/health/live', '/problems/not-found', '/schemas/OwnerChanged/1']) {
       const url = `${path}${queryByPath[path] ?? ''}`

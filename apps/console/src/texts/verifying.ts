@@ -3,6 +3,7 @@ export const verifierTexts = {
   en: {
     verify: 'Verify an export',
     verifyDetail: 'The file is verified in your browser and is not uploaded.',
+    selectEvidence: 'For an evidence download, select all of its extracted files at once. For a single export, also paste the key.',
     exportToVerify: 'Export to verify',
     ledgerKey: 'Ledger public key (PEM or verifier string)',
     options: 'Options',
@@ -15,6 +16,7 @@ export const verifierTexts = {
   zh: {
     verify: '验证导出文件',
     verifyDetail: '文件仅在您的浏览器中验证，不会上传。',
+    selectEvidence: '如为证据包，请一次选择解压出的全部文件；如为单个导出文件，还需粘贴公钥。',
     exportToVerify: '要验证的导出文件',
     ledgerKey: '账本的公钥（PEM 或校验串）',
     options: '选项',

@@ -1,6 +1,8 @@
 import {
   readExportLines,
   createTrustedKeyLookup,
+  describeEvidence,
+  describeOtherFormat,
   describeVerdict,
   parseRotationStatements,
   verifyExport,
@@ -41,9 +43,9 @@ const check = async ({ file, trusted }: VerifyRequest, onProgress: OnProgress): 
   const trust: TrustedKeyLookup = (origin) => trusts.flatMap((keysOf) => keysOf(origin))
   const verdict = await verifyExport(readExportLines(readChunks(file, onProgress)), { trust, old: checkpoint, allowUnsealed })
   if (!verdict.isExport) {
-    return cannotVerify('not-an-export', { code: 'not-an-export', values: { file: file.name } })
+    return cannotVerify('not-an-export', describeOtherFormat(file.name))
   }
-  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: describeVerdict(verdict) }
+  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: [...describeVerdict(verdict), ...describeEvidence(verdict)] }
 }
 
 /** Verifies an export on the calling thread, using the same code as `room-ledger verify`. The file is read in chunks. */

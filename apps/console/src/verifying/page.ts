@@ -1,5 +1,7 @@
+import { evidenceFileNames } from '#audit/export/verify'
 import { verifierTexts } from '../texts/verifying.js'
 import { verifyFileOnThisThread } from './check-file.js'
+import type { VerifyRequest } from './file-verdict.js'
 import { formatVerdict } from './format-verdict.js'
 
 // The offline verifier page, which `npm run verifier` bundles into a single HTML file. It verifies on the main thread, because a
@@ -19,33 +21,46 @@ for (const placeholder of document.querySelectorAll<HTMLElement>('[data-text]'))
 
 const show = (lines: readonly string[], isVerified = false): void => {
   output.className = isVerified ? 'verified' : ''
-  output.replaceChildren(...lines.map((line) => Object.assign(document.createElement('p'), { textContent: line })))
+  output.replaceChildren()
+  for (const line of lines) {
+    output.append(Object.assign(document.createElement('p'), { textContent: line }))
+  }
+}
+
+/** Returns undefined until the form has an export and a key. What the user typed takes precedence over the files of an evidence download. */
+const readForm = async (): Promise<VerifyRequest | undefined> => {
+  const formData = new FormData(form)
+  const files = formData.getAll('file') as File[]
+  const findFile = (fileName: string): File | undefined => files.find(({ name }) => name === fileName)
+  const readField = async (field: string, fileName: string): Promise<string | undefined> =>
+    String(formData.get(field)).trim() || findFile(fileName)?.text()
+  const file = findFile(evidenceFileNames.export) ?? files[0]!
+  const key = await readField('key', evidenceFileNames.key)
+  if (!file.name || key === undefined) {
+    return undefined
+  }
+  const checkpoint = await readField('checkpoint', evidenceFileNames.earlierCheckpoint)
+  const rotations = await readField('rotations', evidenceFileNames.rotations)
+  return { file, trusted: { keys: [key], checkpoint, rotations, allowUnsealed: formData.has('allowUnsealed') } }
 }
 
 let latestRun = {}
 // oxlint-disable-next-line typescript/no-misused-promises -- the listener catches and displays its own errors
 form.addEventListener('input', async () => {
   const run = (latestRun = {})
-  const formData = new FormData(form)
-  const readField = (name: string): string | undefined => (String(formData.get(name)).trim() ? String(formData.get(name)) : undefined)
-  const [file, key] = [formData.get('file') as File, readField('key')]
   show([])
-  progress.hidden = !file.name || key === undefined
-  if (!file.name || key === undefined) {
-    return
-  }
-  const trusted = {
-    keys: [key.trim()],
-    checkpoint: readField('checkpoint'),
-    rotations: readField('rotations'),
-    allowUnsealed: formData.has('allowUnsealed'),
-  }
+  progress.hidden = true
   try {
-    const verdict = await verifyFileOnThisThread({ file, trusted }, (bytesRead) => {
+    const request = await readForm()
+    if (!request || run !== latestRun) {
+      return
+    }
+    progress.hidden = false
+    const verdict = await verifyFileOnThisThread(request, (bytesRead) => {
       if (run !== latestRun) {
         throw new Error('Verification was canceled because the input changed.')
       }
-      progress.value = bytesRead / file.size
+      progress.value = bytesRead / request.file.size
     })
     if (run === latestRun) {
       show(formatVerdict(verdict, language), verdict.is === 'verified')

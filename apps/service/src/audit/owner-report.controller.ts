@@ -1,8 +1,8 @@
-import { Controller, Get, Query, Res } from '@nestjs/common'
+import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { CurrentRequester, type Requester, RequireScopes } from '#platform'
+import { type AuthenticatedRequest, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { OwnerLookupDto } from './dto/owner-lookup.dto.js'
 import { GetOwnerReportQuery } from './queries/get-owner-report.handler.js'
@@ -14,9 +14,15 @@ export class OwnerReportController {
   constructor(private readonly queryBus: QueryBus) {}
 
   @Get()
-  @ApiOperation({ summary: "Get a room's owner trail as a printable report with a signed checkpoint" })
-  async getReport(@Query() query: OwnerLookupDto, @CurrentRequester() requester: Requester, @Res() reply: FastifyReply): Promise<void> {
-    const { page, contentSecurityPolicy } = unwrapOrThrow(await this.queryBus.execute(new GetOwnerReportQuery(query, requester)))
+  @ApiOperation({
+    summary: "Get a room's owner trail as a printable report with a signed checkpoint",
+    description: 'With `at`, the report shows only the broadcast of that time.',
+  })
+  async getReport(@Query() query: OwnerLookupDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
+    const { expiredBefore } = request.getCompletenessMarks?.() ?? {}
+    const { page, contentSecurityPolicy } = unwrapOrThrow(
+      await this.queryBus.execute(new GetOwnerReportQuery(query, request.requester!, expiredBefore)),
+    )
     await reply
       .headers({
         'Content-Type': 'text/html; charset=utf-8',

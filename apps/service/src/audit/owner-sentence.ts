@@ -9,6 +9,8 @@ interface OwnerLookup {
   readonly at?: string | undefined
   /** Only events recorded by this time are considered. Defaults to now. */
   readonly knownAt?: string | undefined
+  /** The latest retention cutoff that emptied anything. */
+  readonly expiredBefore?: string | undefined
 }
 
 type IntervalEnd = Pick<TimeInterval, 'until' | 'untilWithin'>
@@ -20,7 +22,15 @@ export const describeOwner = (
   formatTime: TimeFormatter,
   language: Language = 'en',
 ): string => {
-  const { knownAt } = lookup
+  const { at = '', knownAt, expiredBefore } = lookup
+  // The room's first remaining event is not its creation if retention has emptied earlier broadcasts.
+  const mayHaveExpired = ownership.is === 'unheard' && expiredBefore !== undefined && (ownership.from === undefined || at < expiredBefore)
+  if (mayHaveExpired) {
+    const sentence = describeOwner({ ...ownership, created: false }, { ...lookup, expiredBefore: undefined }, formatTime, language)
+    return language === 'zh'
+      ? `${sentence}${formatTime(expiredBefore)} 之前的记录可能已按保留期限清除。`
+      : `${sentence} Records from before ${formatTime(expiredBefore)} may have expired under the retention policy.`
+  }
   if (language === 'zh') {
     const prefix = knownAt === undefined ? '' : `按 ${formatTime(knownAt)} 时的记录：`
     return prefix + describeInChinese(ownership, lookup, formatTime)

@@ -35,6 +35,7 @@ const unrelatedPaths = [
 /** Routes that read their result from the event log, so they are complete even while the index is behind. */
 const eventLogPaths = [
   '/v1/audit/events/{}',
+  '/v1/audit/evidence',
   '/v1/audit/export',
   '/v1/audit/owner',
   '/v1/audit/report',

@@ -16,7 +16,8 @@ export class SearchController {
   @Get()
   @ApiOperation({
     summary: 'Search rooms, accounts, and operations',
-    description: 'Intended for type-ahead suggestions. Exact matches come first, followed by active rooms.',
+    description:
+      'Intended for type-ahead suggestions. Exact matches come first, followed by active rooms. Accounts include credentials and the people for whom commands were sent. An operation matches by its full ID or by part of its reason.',
   })
   search(@Query() { q, limit = defaultLimit }: SearchDto): Promise<SearchResult> {
     return this.queryBus.execute(new SearchQuery(q.trim(), limit))

@@ -19,9 +19,14 @@ const ed25519 = Uint8Array.of(1)
 /** The DER prefix of an Ed25519 public key (RFC 8410 §4). The 32 key bytes follow it. */
 const derPrefix = Uint8Array.of(0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00)
 
+const toHex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+
 /** Formats the first 4 bytes as a key ID of 8 hex digits. */
-export const readKeyId = (bytes: Uint8Array): string =>
-  Array.from(bytes.subarray(0, 4), (byte) => byte.toString(16).padStart(2, '0')).join('')
+export const readKeyId = (bytes: Uint8Array): string => toHex(bytes.subarray(0, 4))
+
+/** Returns the SHA-256 hash of a key in DER form, in groups of eight hex digits. A key ID is too short to rule out a forged key. */
+export const getKeyFingerprint = ({ publicKey }: NoteVerifier): string =>
+  toHex(sha256(joinBytes([derPrefix, exportRawPublicKey(publicKey)!]))).replaceAll(/.{8}(?!$)/g, '$& ')
 
 /** @throws TypeError if the key is not an Ed25519 public key, or the name is empty or contains whitespace or a plus sign. */
 export const createNoteVerifier = (name: string, publicKey: PublicKey): NoteVerifier => {

@@ -7,7 +7,7 @@ export { computeRootFromProof, verifyConsistencyProof } from '../merkle/proofs.j
 export { verifyCheckpoint, parseCheckpoint, parseUnverifiedCheckpoint, type Checkpoint } from '../notes/checkpoint.js'
 export { verifyNote } from '../notes/note.js'
 export { collectTrustedKeys } from '../notes/rotation.js'
-export { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
+export { getKeyFingerprint, parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
 export {
   isMissingEventList,
   isRangeRecordedAsMissing,

@@ -209,7 +209,7 @@ export interface paths {
     }
     /**
      * Search rooms, accounts, and operations
-     * @description Intended for type-ahead suggestions. Exact matches come first, followed by active rooms.
+     * @description Intended for type-ahead suggestions. Exact matches come first, followed by active rooms. Accounts include credentials and the people for whom commands were sent. An operation matches by its full ID or by part of its reason.
      */
     get: operations['search']
     put?: never
@@ -965,6 +965,86 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/audit/evidence': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Download everything that an outside auditor needs, as a ZIP file
+     * @description The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room or a period, the export has the matching facts, requests, and outcomes. Without either, it is the whole ledger.
+     */
+    get: operations['getEvidence']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/owner-changes': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List owner changes across rooms
+     * @description Lists the items of all owner trails, except the first owner of each broadcast. It includes changes that no callback reported, and a late callback corrects it.
+     */
+    get: operations['listOwnerChanges']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/audit/owner-changes': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List owner changes across rooms, and record the request in the access log
+     * @description The same list as `GET /v1/owner-changes`.
+     */
+    get: operations['listAuditOwnerChanges']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/audit/activity': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List what one person did to rooms, newest first
+     * @description A command appears once, as its request, even if it was rejected. Audit and administration requests are in the access log.
+     */
+    get: operations['listActivity']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/audit/events/{eventId}': {
     parameters: {
       query?: never
@@ -1012,7 +1092,10 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Get a room's owner trail as a printable report with a signed checkpoint */
+    /**
+     * Get a room's owner trail as a printable report with a signed checkpoint
+     * @description With `at`, the report shows only the broadcast of that time.
+     */
     get: operations['getReport']
     put?: never
     post?: never
@@ -1868,6 +1951,54 @@ export interface components {
       items: components['schemas']['Access'][]
       nextCursor: string | null
     }
+    /** @description A change that a person made at the vendor, or a command that they sent through this service. */
+    ActivityItem: {
+      /** Format: date-time */
+      at: string
+      roomId: string
+      /** @enum {string} */
+      type:
+        | 'RoomCreated'
+        | 'RoomUpdated'
+        | 'OwnerChanged'
+        | 'RoomDestroyed'
+        | 'RoomMetadataSet'
+        | 'RoomMetadataDeleted'
+        | 'RoomAdminsChanged'
+        | 'RoomObserved'
+        | 'RoomCreationRequested'
+        | 'RoomUpdateRequested'
+        | 'OwnerChangeRequested'
+        | 'RoomDestructionRequested'
+      eventId: string
+      /**
+       * @description `actor`: the vendor named the person as the operator. `requester`: the person's credential sent the command. `on-behalf-of`: a credential claimed to send the command for the person.
+       * @enum {string}
+       */
+      role: 'actor' | 'requester' | 'on-behalf-of'
+      operationId?: string
+      /**
+       * @description The current status of the operation.
+       * @enum {string}
+       */
+      status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
+      reason?: string
+      /** @description Present if the event came from an imported file. */
+      imported?: boolean
+    }
+    ActivityPage: {
+      /** @description The number of matches on all pages. Present only with `count=true`. */
+      total?: number
+      items: components['schemas']['ActivityItem'][]
+      nextCursor: string | null
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
+    }
     /** @description A reviewer's note on an anomaly. */
     Review: {
       /** Format: date-time */
@@ -2125,6 +2256,83 @@ export interface components {
       items: components['schemas']['ListedCheckpoint'][]
       nextCursor: string | null
     }
+    /** @description An item of a room's owner trail, other than the first owner of a broadcast. */
+    OwnerChangesItem: {
+      position: string
+      /**
+       * Format: date-time
+       * @description When the owner changed. If the time is known only within bounds, this is the upper bound.
+       */
+      at: string
+      roomId: string
+      /** @description The last known name of the room in that broadcast. */
+      roomName: string | null
+      /** Format: date-time */
+      since: string | null
+      /**
+       * Format: date-time
+       * @description When the service recorded the event. It never decreases within one process.
+       */
+      recordedAt: string
+      life: number
+      eventId: string
+      from: string | null
+      to: string
+      /**
+       * Format: date-time
+       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
+       */
+      occurredAfter?: string
+      /**
+       * @description Where the value of `occurredAt` came from.
+       * @enum {string}
+       */
+      timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
+      /** @enum {string} */
+      source: 'callback' | 'command' | 'reconciliation'
+      /**
+       * Format: date-time
+       * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
+       */
+      claimedAt?: string
+      /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
+      actor: components['schemas']['Actor']
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+      operationId?: string
+      /**
+       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
+       * @enum {string}
+       */
+      attribution?: 'unique' | 'ambiguous'
+      /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
+      imported?: boolean
+      sinceWithin?: components['schemas']['Within']
+      requestedBy?: components['schemas']['Requester']
+      reason?: string
+      /**
+       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
+       * @enum {string}
+       */
+      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
+      late: boolean
+      /** Format: date-time */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+    }
+    OwnerChangesPage: {
+      /** @description The number of matches on all pages. Present only with `count=true`. */
+      total?: number
+      items: components['schemas']['OwnerChangesItem'][]
+      nextCursor: string | null
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
+    }
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
@@ -2137,8 +2345,12 @@ export interface components {
       roomId: string
       /** Format: date-time */
       at: string
+      /** @description The name that the room had at that time, or null if it is unknown. */
+      roomName: string | null
       /** @description The IDs of the events that the result is based on. */
       evidence: string[]
+      /** @description Present if any of the evidence came from an imported file. An import is only as trustworthy as its file. */
+      imported?: boolean
       /** @description The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
       knownThen: components['schemas']['KnownThen']
       /** @description Null if the owner is not known, or if the room had no owner. */
@@ -2185,6 +2397,8 @@ export interface components {
       /** @description The public key in the C2SP signed note format. */
       vkey: string
       pem: string
+      /** @description The SHA-256 hash of the key in DER form, as the verifier prints it. Give it to auditors separately from the evidence. */
+      fingerprint: string
       /** Format: date-time */
       adoptedAt: string
       /** @description True for the key that signs new checkpoints. */
@@ -2508,7 +2722,7 @@ export interface components {
           }
         | {
             /** @enum {string} */
-            result: 'quarantined' | 'rejected'
+            result: 'rejected' | 'quarantined'
             why: string
           }
       )[]
@@ -2690,9 +2904,9 @@ export interface components {
       requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt?: string
-      erasureId?: string
       /** @description Null if the person who requested the erasure has since been erased. */
       reason?: string | null
+      erasureId?: string
       mentions?: {
         total: number
         /** @description The number of mentions that the erasure leaves in place. */
@@ -3146,7 +3360,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -3237,7 +3451,7 @@ export interface components {
       /** @enum {string} */
       kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
       /** @enum {string} */
-      status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+      status: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
@@ -3274,7 +3488,7 @@ export interface components {
     ListedRoom: {
       position: string
       /** @description Conditions that may need attention. `gap`: an owner change is missing. `late`: an event was recorded after a newer event of the same broadcast. `uncertain`: the current state is in doubt, because a change was reported after the room was destroyed or an operation has an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an implausible timestamp, or an operation that was not carried out or was never confirmed by a callback. */
-      flags: ('gap' | 'late' | 'uncertain' | 'anomaly')[]
+      flags: ('late' | 'gap' | 'uncertain' | 'anomaly')[]
       /**
        * Format: date-time
        * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
@@ -3285,7 +3499,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -3345,7 +3559,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -4230,7 +4444,7 @@ export interface operations {
            *         {
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "flags": [
-           *             "gap"
+           *             "late"
            *           ],
            *           "vendorHeardAt": "2026-03-26T17:29:16.000Z",
            *           "pendingOperations": [],
@@ -8181,6 +8395,325 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
+  getEvidence: {
+    parameters: {
+      query?: {
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description Only events of this room. Returns 404 if the room is not in the ledger. */
+        roomId?: string
+        /** @description The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint. */
+        checkpoint?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /** @example PK… */
+          'application/zip': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['ledger-inconsistent']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listOwnerChanges: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+        /** @description Only changes in this room. */
+        roomId?: string
+        /** @description Only changes from or to this account. */
+        account?: string
+        /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
+        by?: string
+        /** @description `desc` (the default) lists the newest change first. */
+        order?: 'desc' | 'asc'
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "roomName": "Evening show",
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "life": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "timeSource": "eventTime",
+           *           "source": "callback",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "reason": "Handed over for the evening",
+           *           "link": "first",
+           *           "late": false,
+           *           "until": null
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['OwnerChangesPage']
+          /**
+           * @example at,roomId,roomName,life,from,to
+           *     2026-03-26T17:29:16.000Z,live-42,Evening show,1,alice,bob
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listAuditOwnerChanges: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+        /** @description Only changes in this room. */
+        roomId?: string
+        /** @description Only changes from or to this account. */
+        account?: string
+        /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
+        by?: string
+        /** @description `desc` (the default) lists the newest change first. */
+        order?: 'desc' | 'asc'
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "roomName": "Evening show",
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "life": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "timeSource": "eventTime",
+           *           "source": "callback",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "reason": "Handed over for the evening",
+           *           "link": "first",
+           *           "late": false,
+           *           "until": null
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['OwnerChangesPage']
+          /**
+           * @example at,roomId,roomName,life,from,to
+           *     2026-03-26T17:29:16.000Z,live-42,Evening show,1,alice,bob
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listActivity: {
+    parameters: {
+      query: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+        /** @description A vendor account, a credential ID, or an `On-Behalf-Of` value. It must match exactly. */
+        person: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "type": "OwnerChanged",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "role": "actor",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "status": "confirmed",
+           *           "reason": "Handed over for the evening"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['ActivityPage']
+          /**
+           * @example at,roomId,type
+           *     2026-03-26T17:29:16.000Z,live-42,OwnerChangeRequested
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   getRecordedEvent: {
     parameters: {
       query?: never
@@ -8275,6 +8808,7 @@ export interface operations {
            * @example {
            *       "roomId": "live-42",
            *       "at": "2026-03-26T17:29:16.000Z",
+           *       "roomName": "Evening show",
            *       "evidence": [
            *         "evidence"
            *       ],
@@ -8419,6 +8953,7 @@ export interface operations {
            *           "keyId": "ee947434",
            *           "vkey": "room-ledger.local/1400000001+ee947434+AQ…",
            *           "pem": "-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA…\n-----END PUBLIC KEY-----\n",
+           *           "fingerprint": "fingerprint",
            *           "adoptedAt": "2026-03-01T00:00:00.000Z",
            *           "current": true,
            *           "statement": null

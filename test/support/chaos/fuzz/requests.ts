@@ -113,6 +113,8 @@ const listedRoutes: readonly Route[] = [
   ['POST', '/v1/audit/restores', () => ({ reason: 'disk failure' })],
   ['GET', '/v1/audit/report', undefined, ['roomId=x', 'roomId=']],
   ['GET', '/v1/audit/anomalies', undefined, [...pageQueries, ...auditQueries]],
+  ['GET', '/v1/audit/owner-changes', undefined, [...pageQueries, ...auditQueries]],
+  ['GET', '/v1/audit/activity', undefined, ['person=anna', 'person=', ...pageQueries]],
   ['GET', '/v1/audit/access-log', undefined, pageQueries],
   ['GET', '/schemas/OwnerChanged/1'],
   ['GET', '/schemas/{roomId}/1'],

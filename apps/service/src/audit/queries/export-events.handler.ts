@@ -16,6 +16,8 @@ import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js
 export interface EventExportStream {
   /** The size of the checkpoint that the export is based on. */
   readonly size: number
+  /** That checkpoint as a signed note. Only a CSV export can lack one. */
+  readonly note: string | undefined
   readonly lines: AsyncGenerator<string>
 }
 
@@ -85,7 +87,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
         ? writeCsv(source, { ...selection, checkpoint }, bom, options.ids)
         : writeNdjson(source, { ...selection, checkpoint: { size, note, origin }, signer, after, consistentWith })
     const lines = await prefetchFirstLine(this.reportLoss(allLines))
-    return isRefusal(lines) ? lines : { size, lines }
+    return isRefusal(lines) ? lines : { size, note, lines }
   }
 
   /**

@@ -1,8 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { getTimelineKnownAt, readOwnerAt, type RoomLedger } from '#ledger'
+import { getTimelineKnownAt, readOwnerAt, readRoomAsOf, type RetentionService, type RoomLedger } from '#ledger'
 import type { TimeInterval, OwnerLookupResult } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { RETENTION } from '../../erasure/tokens.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner, type Language } from '../owner-sentence.js'
@@ -24,8 +25,12 @@ export interface OwnerSummary {
 export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomId: string
   readonly at: string
+  /** The name that the room had at that time, or null if it is unknown. */
+  readonly roomName: string | null
   /** The IDs of the events that the result is based on. */
   readonly evidence: readonly string[]
+  /** Present if any of the evidence came from an imported file. An import is only as trustworthy as its file. */
+  readonly imported?: true
   /** The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
   readonly knownThen: OwnerSummary
 }
@@ -41,7 +46,10 @@ export class FindOwnerQuery extends Query<OwnerAtTime | ApiErrorResult> {
 
 @QueryHandler(FindOwnerQuery)
 export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
-  constructor(@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger) {}
+  constructor(
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(RETENTION) private readonly retention: RetentionService,
+  ) {}
 
   async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiErrorResult> {
     const { roomId, zone = 'UTC' } = lookup
@@ -51,21 +59,26 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     }
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
-    const { knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
+    const { room, knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
+      room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
       knownNow: await readOwnerAt(timeline, at),
       knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
     }))
+    const isNameUncertain = room?.uncertain.some(({ field }) => field === 'roomName')
+    const expiredBefore = this.retention.expiredBefore()
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,
       at,
+      roomName: isNameUncertain ? null : (room?.state.life?.info.roomName ?? null),
       ...presentOwner(knownNow),
       ...presentInterval(knownNow),
-      sentence: describeOwner(knownNow, { roomId, at: lookup.at }, formatTimes, language),
+      sentence: describeOwner(knownNow, { roomId, at: lookup.at, expiredBefore }, formatTimes, language),
       evidence: knownNow.evidence,
+      imported: knownNow.imported,
       knownThen: {
         ...presentOwner(knownThen),
-        sentence: describeOwner(knownThen, { roomId, at, knownAt }, formatTimes, language),
+        sentence: describeOwner(knownThen, { roomId, at, knownAt, expiredBefore }, formatTimes, language),
       },
     }
   }

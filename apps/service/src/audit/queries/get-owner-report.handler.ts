@@ -14,7 +14,7 @@ import {
   type RoomTimeline,
 } from '#ledger'
 import type { Requester } from '#platform'
-import { maxTimestamp, type Life, type PointInTimeFilter } from '#room'
+import { isImported, maxTimestamp, type Life, type PointInTimeFilter } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -30,6 +30,8 @@ export class GetOwnerReportQuery extends Query<ReportPage | ApiErrorResult> {
   constructor(
     readonly lookup: OwnerLookupDto,
     readonly requester: Requester,
+    /** The retention cutoff, if the report covers time before it. */
+    readonly expiredBefore?: string,
   ) {
     super()
   }
@@ -44,7 +46,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     private readonly checkpoints: CheckpointsService,
   ) {}
 
-  async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
+  async execute({ lookup, requester, expiredBefore }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
     const { roomId, zone = 'UTC', ...asOf } = lookup
     const refusal = checkRoomId(roomId)
     if (refusal) {
@@ -65,6 +67,8 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       ...asOf,
       ...trail,
       room,
+      evidence: ownership.evidence,
+      expiredBefore,
       owners: await mapWithoutBlocking(trail.items, (item) => this.withLogIndex(item)),
       sentence: describeOwner(ownership, { roomId, ...asOf }, createTimeFormatter(zone)),
       ends: await mapWithoutBlocking(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
@@ -113,5 +117,6 @@ const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: RoomLif
   }
   // If polling the vendor revealed that the room was destroyed, a later callback may have reported the cause.
   const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
-  return { life, end, destroyed: { ...metadata, ...operations.getAttribution(metadata.operationId), eventId, cause } }
+  const imported = isImported(lastFact) || undefined
+  return { life, end, destroyed: { ...metadata, imported, ...operations.getAttribution(metadata.operationId), eventId, cause } }
 }

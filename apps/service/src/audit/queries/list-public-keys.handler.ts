@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { readRegisteredSigningKeys } from '#audit'
+import { getKeyFingerprint, readRegisteredSigningKeys } from '#audit'
 import type { Page } from '#ledger'
 import type { EventStore } from '#store'
 import { paginate, type InMemoryPageDto } from '../../common/dto/short-list.js'
@@ -13,6 +13,8 @@ export interface PublicKeysItem {
   /** The public key in the C2SP signed note format. */
   readonly vkey: string
   readonly pem: string
+  /** The SHA-256 hash of the key in DER form, as the verifier prints it. Give it to auditors separately from the evidence. */
+  readonly fingerprint: string
   readonly adoptedAt: string
   /** True for the key that signs new checkpoints. */
   readonly current: boolean
@@ -36,6 +38,7 @@ export class ListPublicKeysHandler implements IQueryHandler<ListPublicKeysQuery>
       keyId: verifier.keyId,
       vkey: verifier.vkey,
       pem: toPem(verifier),
+      fingerprint: getKeyFingerprint(verifier),
       adoptedAt,
       current: index === keys.length - 1,
       statement,

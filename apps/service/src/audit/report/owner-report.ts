@@ -1,7 +1,7 @@
 import { createHash, hash } from 'node:crypto'
 import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
-import type { PointInTimeFilter } from '#room'
+import { describeOwnerGaps, type PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
@@ -9,10 +9,14 @@ import { createTimeFormatter, type TimeFormatter } from '../time-formatter.js'
 import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
 
-interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, PointInTimeFilter {
+interface OwnerReport extends Pick<OwnersPage, 'gaps'>, PointInTimeFilter {
   readonly room: PresentedRoom
   /** A sentence that says who owned the room at the requested time. `GET /v1/audit/owner` returns the same sentence. */
   readonly sentence: string
+  /** The IDs of the events that the sentence is based on. */
+  readonly evidence: readonly string[]
+  /** The retention cutoff, if the report covers time before it. */
+  readonly expiredBefore: string | undefined
   readonly owners: readonly OwnerRow[]
   readonly ends: readonly RoomDestroyedRow[]
   /** When the last event in the report was recorded. Passing this time as `knownAt` reproduces the report later. */
@@ -31,7 +35,10 @@ export interface ReportPage {
   readonly contentSecurityPolicy: string
 }
 
-/** Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. */
+/**
+ * Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. Printed
+ * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported`.
+ */
 const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
   // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
   const digest = createHash('sha256')
@@ -40,9 +47,15 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
     await mapWithoutBlocking(items, (item, index) => digest.update(`${index === 0 ? '' : ','}${toCanonicalJson(item)}`))
     digest.update(']')
   }
-  await addList('{"ends":', ends)
+  await addList(
+    '{"ends":',
+    ends.map((row) => ({ ...row, destroyed: row.destroyed && { ...row.destroyed, imported: undefined } })),
+  )
   await addList(',"gaps":', gaps)
-  await addList(`${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`, owners)
+  await addList(
+    `${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`,
+    owners.map((row) => ({ ...row, imported: undefined })),
+  )
   digest.update(`,"roomId":${toCanonicalJson(roomId)},"status":${toCanonicalJson(status)}}`)
   return digest
     .digest('hex')
@@ -59,26 +72,26 @@ const glossary = {
   inferred: 'No event shows this account becoming the owner, but a later event names it as the previous owner.',
   'time of receipt': 'The vendor sent no usable timestamp. The change happened at or before the time shown.',
   event: 'An entry in the ledger, identified by its position in the log and its ID.',
-  life: 'One use of a room ID, from creation to destruction. An ID can be reused after its room is destroyed.',
+  broadcast: 'One use of a room ID, from creation to destruction. An ID can be reused after its room is destroyed.',
+}
+
+const importedTerm = {
+  imported: 'The change was read from a file at the time shown, and not received from the vendor. It is only as trustworthy as that file.',
+}
+
+/** A report for one moment shows only that broadcast. If the moment lies between two broadcasts, the evidence may add the next one. */
+const selectShownRows = ({ at, room, evidence, owners, ends, gaps }: OwnerReport) => {
+  const lives = new Set([room.life, ...owners.filter(({ eventId }) => evidence.includes(eventId)).map(({ life }) => life)])
+  const isShown = ({ life }: { readonly life: number }): boolean => at === undefined || lives.has(life)
+  return { owners: owners.filter(isShown), ends: ends.filter(isShown), gaps: gaps.filter(isShown) }
 }
 
 /** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
 export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage> => {
-  const {
-    room,
-    sentence,
-    owners,
-    ends,
-    gaps,
-    notes = [],
-    at,
-    knownAt,
-    lastRecordedAt,
-    zone,
-    checkpoint,
-    generatedAt,
-    generatedFor,
-  } = report
+  const { room, sentence, expiredBefore, at, knownAt, lastRecordedAt, zone, checkpoint, generatedAt, generatedFor } = report
+  const { owners, ends, gaps } = selectShownRows(report)
+  const notes = describeOwnerGaps(owners).map(({ text }) => text.replace(/^Life/, 'Broadcast'))
+  const hasImports = owners.some(({ imported }) => imported) || ends.some(({ destroyed }) => destroyed?.imported)
   const { roomId, info, status, owner, uncertain = [] } = room
   const formatTimes = createTimeFormatter(zone)
   const code = await computeVerificationCode(report)
@@ -108,6 +121,7 @@ ${checkpoint === undefined && uncoveredWarning}
 <p class="answer"><bdi>${sentence}</bdi></p>
 ${renderDefinitions({
   'Room ID': roomId,
+  Covers: at === undefined ? 'All recorded broadcasts' : `Broadcast ${room.life}`,
   Name: describeField('roomName', info.roomName),
   Status: describeField('status', status),
   [status === 'destroyed' ? 'Last owner' : 'Owner']: describeField('owner', owner),
@@ -118,12 +132,13 @@ ${renderDefinitions({
   'Generated for': generatedFor,
 })}
 ${renderVerdict(owners.length, gaps.length)}
+${expiredBefore !== undefined && html`<p>Broadcasts that ended before ${formatTimes(expiredBefore)} may have expired under the retention policy, and are then missing from this report.</p>`}
 ${report.restores.map((restore) => renderRestore(restore, formatTimes))}
 ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes(note)}</bdi></li>`)}</ul>`}
 <table>
 <thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Changed by, and why</th><th scope="col">Recorded</th></tr></thead>
 ${tableBodies}</table>
-<section><h2>Glossary</h2>${renderDefinitions(glossary)}</section>
+<section><h2>Glossary</h2>${renderDefinitions(hasImports ? { ...glossary, ...importedTerm } : glossary)}</section>
 <section>
 <h2>How to verify this report</h2>
 <p>Verification code <strong>${code}</strong>. Anyone with audit access can reproduce this report, with the same code, at
@@ -149,7 +164,7 @@ const renderTableBodies = async (rows: readonly (OwnerRow | RoomDestroyedRow)[],
   return mapWithoutBlocking(
     lives,
     ([life, lifeRows]) => html`<tbody>
-${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}
+${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Broadcast ${life}</th></tr>`}
 ${lifeRows.map(({ markup }) => markup)}</tbody>
 `,
   )
@@ -171,8 +186,8 @@ const renderVerdict = (ownerCount: number, gapCount: number): Html => {
 const renderCheckpoint = (
   roomId: string,
   checkpoint: string,
-): Html => html`<p>To verify it without the service, download the export <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, the verifier
-<code>/verify.mjs</code>, and the ledger's public key. Then run <code>node verify.mjs EXPORT --key KEY</code>. The report is covered by this signed checkpoint:</p>
+): Html => html`<p>To verify it without the service, download <code>/v1/audit/evidence?roomId=${encodeURIComponent(roomId)}</code> and follow the instructions inside.
+Alternatively, download <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, <code>/verify.mjs</code>, and the ledger's public key, and run <code>node verify.mjs EXPORT --key KEY</code>. The report is covered by this signed checkpoint:</p>
 <pre>${checkpoint
   .trim()
   .split('\n')

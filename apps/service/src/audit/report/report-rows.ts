@@ -6,7 +6,7 @@ import type { TimeFormatter } from '../time-formatter.js'
 type OwnersItem = OwnersPage['items'][number]
 
 /** The event that a report row is based on. The event shows either who owned the room or that the room was destroyed. */
-type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
+type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason' | 'imported'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
     /** The zero-based index of the event in the log, or undefined if the event is not in the Merkle tree. */
@@ -91,11 +91,13 @@ const formatDuration = (ms: number): string => {
  * @param occurredAt When the event occurred, or null if the exact time is not known.
  */
 const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTimes: TimeFormatter): Html => {
-  const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
-  const delayMs = occurredAt === null ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)
+  const { source, imported, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
+  // The time of an import says nothing about when the callback was delivered.
+  const delayMs = occurredAt === null || imported ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)
   const isLate = late || delayMs > defaultLateCallbackMs
-  return html`${formatTimes(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
-<small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
+  const channel = source === 'callback' ? 'by callback' : 'by check'
+  return html`${formatTimes(recordedAt)}${imported && html` <mark>imported</mark>`}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
+<small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}${imported ? 'from a file' : channel}${index !== undefined && `, event ${index + 1}`}</small>
 ${claimedAt !== undefined && html`<small>The vendor's timestamp, ${formatTimes(claimedAt)}, is implausible.</small>`}
 <small><code>${eventId}</code></small>`
 }

@@ -50,6 +50,7 @@ export class DownloadSender {
   /**
    * Sends the lines as the response. If the download cannot be completed, the connection is destroyed, so that the client does not
    * mistake a partial file for a whole one.
+   * @param encode Wraps the text in another format, such as a ZIP file.
    * @throws Problem 429 or 503, before anything is sent, if there are too many downloads or the room index is behind.
    */
   async send(
@@ -57,6 +58,7 @@ export class DownloadSender {
     reply: FastifyReply,
     lines: AsyncGenerator<string>,
     headers: Readonly<Record<string, string>>,
+    encode: (chunks: AsyncIterable<string>) => AsyncIterable<string | Buffer> = (chunks) => chunks,
   ): Promise<void> {
     const { shutdownSignal, stallTimeoutMs = 60_000, onError } = this.options
     const isHead = request.method === 'HEAD'
@@ -68,7 +70,7 @@ export class DownloadSender {
       if (isHead) {
         return respondToHeadRequest(reply, headers)
       }
-      const chunks = (): AsyncGenerator<string> => this.joinIntoChunks(lines, request, reply.getHeader(expiredBeforeHeader))
+      const chunks = (): AsyncIterable<string | Buffer> => encode(this.joinIntoChunks(lines, request, reply.getHeader(expiredBeforeHeader)))
       const outcome = await streamResponse(reply, { headers, chunks, stallTimeoutMs, signal: shutdownSignal })
       if (outcome.reason === 'complete') {
         reply.raw.end()

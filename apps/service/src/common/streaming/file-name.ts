@@ -10,7 +10,10 @@ interface Period {
  * Names a download after its period and time zone, as in `broadcasts_from-2026-03-01_to-2026-04-01_Asia-Jakarta.csv`. The rows do not
  * record either, so the name is what tells two statements apart.
  */
-export const nameCsvFile = (subject: string, { from, to, zone }: Period): string => {
+export const nameCsvFile = (subject: string, period: Period): string => `${nameAfterPeriod(subject, period)}.csv`
+
+/** Like `nameCsvFile`, without the extension. */
+export const nameAfterPeriod = (subject: string, { from, to, zone }: Period): string => {
   const timeZone = zone ?? 'UTC'
   const parts = [subject]
   if (from !== undefined) {
@@ -23,7 +26,7 @@ export const nameCsvFile = (subject: string, { from, to, zone }: Period): string
     const zoneName = /^[a-z]/i.test(timeZone) ? timeZone : `UTC${timeZone.replace(':', '')}`
     parts.push(zoneName.replaceAll(/[^\w+]/g, '-'))
   }
-  return `${parts.join('_')}.csv`
+  return parts.join('_')
 }
 
 /** Formats a time as `2026-03-01T093000`, or as a date if it is midnight. Windows allows no colons in file names. */

@@ -88,12 +88,36 @@ export const englishMessages = {
   'loss-elsewhere':
     'Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.',
 
+  // The key and the owner changes of a verified export.
+  fingerprint: 'Key fingerprint (SHA-256): {fingerprint}',
+  'compare-fingerprint':
+    'Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.',
+  'owner-changes': 'Owner changes in these events: {count}.',
+  'some-owner-changes':
+    'Owner changes in these events: {count}. A change that can be inferred only with events outside the filter is not listed.',
+  'too-many-owners':
+    'The owner changes are not listed, because more than {limit} events name an owner. Export one room or a shorter period to read them.',
+  'more-owner-changes': '… and {count} more. Add --all-owner-changes to list them all.',
+  'owner-changed': '{at}: room {roomId} passed from {from} to {to}.',
+  'owner-set': '{at}: room {roomId} passed to {to}.',
+  'owner-found': 'By {at}: room {roomId} passed to {to}. No callback reported this change.',
+  'owner-found-between':
+    'Between {after} and {at}: room {roomId} passed to {to}. No callback reported this change, and there may have been others.',
+  'changed-by': 'Changed by {actor}.',
+  'requested-by': 'Requested by {requester}.',
+  'probably-requested-by': 'Probably requested by {requester}.',
+  'on-behalf-of': '{id} for {onBehalfOf}',
+  reason: 'Reason: {reason}.',
+  imported: 'The event was imported from a file on {recordedAt}.',
+  joined: '{first} {second}',
+
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',
   'not-verified': 'NOT VERIFIED: {count} problems were found.',
   more: '… and {count} more.',
   'invalid-key': 'The key cannot be used: {why}.',
   'invalid-rotations': 'The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.',
+  'is-archive': '{file} is an archive, so extract it first, and then verify export.ndjson.',
   unreadable: '{file} cannot be read. Choose it again.',
   'not-an-export': '{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON.',
 } as const

@@ -16,6 +16,7 @@ import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFoot
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
+import { createOwnerChangeCollector } from './owner-changes.js'
 import { looksLikeExportLine, parseExportLine, type ParsedExportLine } from './parse-line.js'
 import { isAcknowledgedGap } from './restores.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
@@ -31,6 +32,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   const hasher = createSha256Hasher()
   const proofs = createProofTracker()
   const erasures = createErasureTracker()
+  const ownerChanges = createOwnerChangeCollector()
   const hints = createLeafHashPrefixCollector()
   const tree = createIncrementalTree()
   let olderRoot = olderSize === 0 ? tree.root() : undefined
@@ -84,6 +86,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
         erasures.addErased(lastLine, sha256(line.content))
       }
       erasures.addRecord(row.content)
+      ownerChanges.add(row.content)
       const restore = parseRestoreRecord(row.content)
       if (restore) {
         restores.push(restore)
@@ -122,6 +125,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     olderRoot,
     proofs,
     erasures,
+    ownerChanges,
     restores,
     /** True if a stream in the export has missing revisions whose loss was acknowledged in a restore record. */
     hasAcknowledgedGaps,

@@ -1,5 +1,5 @@
 import { areBytesEqual, asBytes, toBase64 } from '#audit/crypto'
-import { decodeStrictBase64, verifyConsistencyProof, type Checkpoint } from '#audit/verify'
+import { decodeStrictBase64, getKeyFingerprint, verifyConsistencyProof, type Checkpoint } from '#audit/verify'
 import { isRoomOnlyFilter } from '../filter.js'
 import type { ExportHeader } from '../format.js'
 import { checkExportFooter } from './check-footer.js'
@@ -24,9 +24,9 @@ export const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
 /**
- * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream. The result
- * depends only on SHA-256 and on the signatures of the checkpoint and the seal. The leaf hashes in the last line are used only to locate
- * an alteration.
+ * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream, and a
+ * bounded amount for the owner changes. The result depends only on SHA-256 and on the signatures of the checkpoint and the seal.
+ * The leaf hashes in the last line are used only to locate an alteration.
  */
 export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
   const findings = createFindingCollector()
@@ -44,8 +44,9 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
   if (checkpoint && older) {
     checkContinuation(findings, scan, checkpoint, older)
   }
+  const ok = findings.count() === 0
   return {
-    ok: findings.count() === 0,
+    ok,
     /** False if nothing in the file looks like an export, so there was nothing to verify. */
     isExport: scan.isExport,
     /** Up to 100 findings, sorted by line. `count` is the total number of findings. */
@@ -56,6 +57,10 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
     filtered: scan.head?.filtered ?? false,
     checkpoint,
     notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
+    /** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
+    fingerprint: ok && checkpoint ? getKeyFingerprint(trust(checkpoint.origin)[0]!) : undefined,
+    /** Present only if the export is verified. */
+    ownerChanges: ok ? scan.ownerChanges.describe(scan.head!.filter) : undefined,
   }
 }
 
@@ -123,6 +128,28 @@ const buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }: Scanne
     }
   }
   return notes
+}
+
+/** Explains that a file is not an NDJSON export. */
+export const describeOtherFormat = (file: string): VerifierMessage => ({
+  code: /\.zip$/i.test(file) ? 'is-archive' : 'not-an-export',
+  values: { file },
+})
+
+/** Describes the key and the owner changes of a verified export. Show these messages after those of `describeVerdict`. */
+export const describeEvidence = ({ fingerprint, ownerChanges }: ExportVerdict, maxOwnerChanges = Infinity): readonly VerifierMessage[] => {
+  if (fingerprint === undefined || !ownerChanges) {
+    return []
+  }
+  const { heading, sentences } = ownerChanges
+  const omittedCount = sentences.length - maxOwnerChanges
+  return [
+    { code: 'fingerprint', values: { fingerprint } },
+    { code: 'compare-fingerprint' },
+    heading,
+    ...sentences.slice(0, maxOwnerChanges),
+    ...(omittedCount > 0 ? [{ code: 'more-owner-changes', values: { count: omittedCount } } as const] : []),
+  ]
 }
 
 /** Converts a verification result to messages. The first message says whether verification succeeded. */

@@ -31,6 +31,7 @@ const columns: Readonly<Record<string, readonly string[]>> = {
   note: ['note'],
   data: ['event.data'],
   leafHash: ['leafHash'],
+  imported: ['imported'],
 }
 export const csvColumns: readonly string[] = Object.keys(columns)
 
@@ -58,7 +59,8 @@ export async function* writeCsv(source: ExportSource, request: EventSelection, b
       texts.push(uncoveredNotice)
     }
     const roomId = getRoomIdOfStream(event.stream)
-    const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
+    const imported = getFieldAtPath(event, 'metadata.callback.receivedFrom') === 'import'
+    const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId, imported }
     yield formatCsvLine(
       Object.values(columns).map((paths) => paths.map((path) => getFieldAtPath(fields, path)).find((value) => value !== undefined)),
       ids,

@@ -1,0 +1,11 @@
+import { OptionalString } from '../../common/dto/query-fields.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
+import { PeriodDto } from './period.dto.js'
+
+export class GetEvidenceDto extends PeriodDto {
+  @OptionalRoomId('Only events of this room. Returns 404 if the room is not in the ledger.')
+  roomId?: string
+
+  @OptionalString(2000, 'The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint.')
+  checkpoint?: string
+}

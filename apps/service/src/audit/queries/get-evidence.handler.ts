@@ -1,0 +1,97 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { parseUnverifiedCheckpoint, readRegisteredSigningKeys, verifyCheckpoint, type AuditLog, type NoteVerifier } from '#audit'
+import { readVerifierPage, readVerifierScript } from '#audit/export'
+import { evidenceFileNames as names, normalizeNote } from '#audit/export/verify'
+import { isRefusal } from '#ledger'
+import { roomEventTypes } from '#room'
+import type { EventStore } from '#store'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { AUDIT_LOG, EVENT_STORE } from '../../infrastructure/tokens.js'
+import type { GetEvidenceDto } from '../dto/get-evidence.dto.js'
+import { writeInstructions } from '../evidence/instructions.js'
+import { invalidFieldError } from '../validation.js'
+import { ExportEventsQuery, type EventExportStream } from './export-events.handler.js'
+
+const catchUpTimeoutMs = 10_000
+
+export interface Evidence extends EventExportStream {
+  /** The content of each file that accompanies the export, by name. */
+  readonly files: Readonly<Record<string, string>>
+}
+
+export class GetEvidenceQuery extends Query<Evidence | ApiErrorResult> {
+  constructor(
+    readonly options: GetEvidenceDto,
+    /** The retention cutoff, if the evidence covers time before it. */
+    readonly expiredBefore: string | undefined,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(GetEvidenceQuery)
+export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    private readonly queryBus: QueryBus,
+  ) {}
+
+  async execute({ options: { roomId, from, to, checkpoint }, expiredBefore }: GetEvidenceQuery): Promise<Evidence | ApiErrorResult> {
+    const keys = await readRegisteredSigningKeys(this.store)
+    const verifiers = keys.map(({ verifier }) => verifier)
+    const earlierNote = checkpoint === undefined ? undefined : normalizeNote(checkpoint)
+    const earlier = earlierNote === undefined ? undefined : await this.checkEarlierCheckpoint(earlierNote, verifiers)
+    if (earlier && isRefusal(earlier)) {
+      return earlier
+    }
+
+    // A period would otherwise include the access log and viewers' stored callbacks, which an audit of rooms does not need.
+    const types = roomId === undefined && (from ?? to) !== undefined ? [...roomEventTypes] : undefined
+    const exported = await this.queryBus.execute(new ExportEventsQuery({ roomId, from, to, types, consistentWith: earlier?.size }))
+    if (isRefusal(exported)) {
+      return exported
+    }
+
+    // Trust passes from a key to its successors, so the auditor needs the key that signed the oldest checkpoint.
+    const note = exported.note!
+    const key = verifiers.find((verifier) => verifyCheckpoint(earlierNote ?? note, [verifier]).ok)!
+    const rotations = { items: keys.map(({ verifier: { vkey }, statement }) => ({ vkey, statement })) }
+    const files = {
+      'README.txt': writeInstructions({ roomId, from, to, hasEarlierCheckpoint: earlier !== undefined, expiredBefore }),
+      'verify.html': readVerifierPage().text,
+      'verify.mjs': readVerifierScript().text,
+      [names.key]: `${key.vkey}\n`,
+      [names.rotations]: `${JSON.stringify(rotations, undefined, 2)}\n`,
+      [names.checkpoint]: note,
+      ...(earlierNote !== undefined && { [names.earlierCheckpoint]: earlierNote }),
+    }
+    return { ...exported, files }
+  }
+
+  /** Rejects a checkpoint that the auditor's verifier would reject, so that the sender finds out first. */
+  private async checkEarlierCheckpoint(
+    note: string,
+    verifiers: readonly NoteVerifier[],
+  ): Promise<{ readonly size: number } | ApiErrorResult> {
+    const checkpoint = parseUnverifiedCheckpoint(note)
+    if (!checkpoint) {
+      return invalidFieldError('checkpoint', 'must be the full text of a checkpoint, including its blank line and signature')
+    }
+    if (!verifyCheckpoint(note, verifiers).ok) {
+      return invalidFieldError('checkpoint', 'was not signed by this ledger, or has been altered')
+    }
+    const { size, root } = checkpoint
+    if (this.auditLog.status().size < size && !(await this.auditLog.catchUp(catchUpTimeoutMs))) {
+      return { refused: 'tree-behind' }
+    }
+    if (this.auditLog.status().size < size || !this.auditLog.root(size).equals(root)) {
+      return invalidFieldError(
+        'checkpoint',
+        'is not consistent with this log, so events were lost or changed after it was signed. If a backup was restored, use a checkpoint from before the backup',
+      )
+    }
+    return { size }
+  }
+}

@@ -1,0 +1,40 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { IndexedOwnerChange, RoomIndex } from '#index'
+import { encodeRoomPosition, isRefusal, type Page } from '#ledger'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { validateTimeRange } from '../../common/dto/time-range.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import type { ListOwnerChangesDto } from '../dto/list-owner-changes.dto.js'
+
+/** An item of a room's owner trail, other than the first owner of a broadcast. */
+export interface OwnerChangesItem extends Omit<IndexedOwnerChange, 'revision'> {
+  readonly position: string
+}
+
+export interface OwnerChangesPage extends Page<OwnerChangesItem> {
+  /** The number of matches on all pages. Present only with `count=true`. */
+  readonly total?: number
+}
+
+export class ListOwnerChangesQuery extends Query<OwnerChangesPage | ApiErrorResult> {
+  constructor(readonly options: ListOwnerChangesDto) {
+    super()
+  }
+}
+
+@QueryHandler(ListOwnerChangesQuery)
+export class ListOwnerChangesHandler implements IQueryHandler<ListOwnerChangesQuery> {
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
+
+  async execute({ options }: ListOwnerChangesQuery): Promise<OwnerChangesPage | ApiErrorResult> {
+    const { limit = defaultPageSize, ...filter } = options
+    const page = validateTimeRange(filter) ?? this.roomIndex.listOwnerChanges({ ...filter, limit })
+    if (isRefusal(page)) {
+      return page
+    }
+    const items = page.items.map(({ revision, ...change }) => ({ ...change, position: encodeRoomPosition(change.roomId, revision) }))
+    return { ...page, items }
+  }
+}
