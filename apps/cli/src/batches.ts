@@ -4,8 +4,8 @@ interface BatchLimits<Item> {
   /** The maximum total size of a batch. A larger item gets a batch of its own. */
   readonly size: number
   readonly sizeOf: (item: Item) => number
-  /** Returns true if `item` may join a batch that ends with `last`. Defaults to always true. */
-  readonly follows?: (item: Item, last: Item) => boolean
+  /** Returns true if `item` may join `batch`, which ends with `last`. Defaults to always true. */
+  readonly follows?: (item: Item, last: Item, batch: readonly Item[]) => boolean
 }
 
 export async function* groupIntoBatches<Item>(
@@ -16,7 +16,7 @@ export async function* groupIntoBatches<Item>(
   let size = 0
   for await (const item of items) {
     const itemSize = sizeOf(item)
-    if (batch.length > 0 && (batch.length === count || size + itemSize > maxSize || !follows(item, batch.at(-1)!))) {
+    if (batch.length > 0 && (batch.length === count || size + itemSize > maxSize || !follows(item, batch.at(-1)!, batch))) {
       yield batch
       batch = []
       size = 0

@@ -18,7 +18,7 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent =
  * inserts.
  */
 export const createOnAirEventTable = (db: DatabaseSync) => {
-  const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
+  const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?)')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)

@@ -101,7 +101,8 @@ export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolea
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
   if (isRequest(event)) {
-    return [...operations, createOperation(event)]
+    const isRepeated = operations.some(({ requestEventId }) => requestEventId === event.id)
+    return isRepeated ? operations : [...operations, createOperation(event)]
   }
   const operationId = getOperationId(event)
   // Fast path: most events arrive when no operation is pending.

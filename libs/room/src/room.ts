@@ -41,7 +41,8 @@ import {
  * it occurred, and all events are folded again. A late change therefore takes effect only if no newer change overrides it.
  * @throws FullHistoryRequiredError if the state is compacted and the events concern the removed history
  */
-export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
+export const evolveRoom = (state: RoomState, storedEvents: readonly RoomEvent[]): RoomState => {
+  const events = dropRepeatedEvents(state, storedEvents)
   const facts = events.filter(isFact).map(toInMemoryFact)
   // Most batches contain only facts (events reported by the vendor). In that case, skip the searches for other event types below.
   const eventsToScan = facts.length === events.length ? [] : events
@@ -63,6 +64,28 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
     firstRevision: findFirstRevision(events, state.firstRevision),
     ...findLastRecordedFact(facts, state),
   }
+}
+
+/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
+export const keepFirstCopies = <Event extends RoomEvent>(events: readonly Event[]): readonly Event[] => {
+  const firstCopies = new Map<string, Event>()
+  for (const event of events) {
+    if (event.revision < (firstCopies.get(event.id)?.revision ?? Infinity)) {
+      firstCopies.set(event.id, event)
+    }
+  }
+  return firstCopies.size === events.length ? events : [...firstCopies.values()]
+}
+
+const dropRepeatedEvents = ({ facts, calls }: RoomState, events: readonly RoomEvent[]): readonly RoomEvent[] => {
+  const newIds = new Set(events.map(({ id }) => id))
+  for (const knownEvents of [facts, calls]) {
+    for (const { id } of knownEvents) {
+      newIds.delete(id)
+    }
+  }
+  // `delete` returns true only for the first event with each new ID.
+  return events.filter((event) => !(isFact(event) || isRequestOrOutcome(event)) || newIds.delete(event.id))
 }
 
 /** True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. */
@@ -160,8 +183,7 @@ export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapsho
  * different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
  */
 export const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
-  const factsById = new Map(facts.map((fact) => [fact.id, fact]))
-  const sorted = [...factsById.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
+  const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
   if (!sorted.some(({ knownByBytes }) => knownByBytes)) {
     return sorted
   }

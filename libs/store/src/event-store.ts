@@ -197,8 +197,8 @@ export interface EventStore extends EventLog {
 
   /**
    * Appends events starting at `firstRevision`, and skips any unused revisions before it. The `migrate` command uses this to copy a stream
-   * whose earlier events were scavenged. Revisions must be preserved, because they are hashed into the audit log's Merkle tree. No other
-   * writer may append to the stream during the call.
+   * whose earlier events were scavenged. Revisions must be preserved, because they are hashed into the audit log's Merkle tree. For the
+   * same reason, an event is stored even if the stream already has its ID. No other writer may append to the stream during the call.
    *
    * @param lastRevision The revision of the stream's last event, or -1 if the stream is empty.
    * @throws the same errors as `append`

@@ -161,8 +161,11 @@ export const copyLog = async (
   }
 }
 
-/** Appends events with their original revision numbers, even if earlier revisions are missing from the source stream. */
+/** Appends events with their original revision numbers, even if the source stream lacks earlier revisions or repeats an ID. */
 const appendAt = async (target: EventStore, stream: string, events: readonly EventToAppend[], revision: number): Promise<AppendResult> => {
+  if (target.appendAfterGap && target.revisionOf && events.some(({ id }) => target.hasEvent?.(stream, id))) {
+    return target.appendAfterGap(stream, events, target.revisionOf(stream), revision)
+  }
   const result = await target.append(stream, events, revision === 0 ? 'noStream' : revision - 1)
   const hasGap = !result.ok && result.actual < revision - 1
   return hasGap && target.appendAfterGap ? target.appendAfterGap(stream, events, result.actual, revision) : result
@@ -181,5 +184,5 @@ export const batchByStream = (events: AsyncIterable<RecordedEvent>): AsyncIterab
     count: 500,
     size: 512 * 1024,
     sizeOf: ({ type, data, metadata }) => Buffer.byteLength(JSON.stringify([type, data, metadata])) + 100,
-    follows: ({ stream, revision }, last) => last.stream === stream && last.revision + 1 === revision,
+    follows: ({ stream, revision, id }, last, batch) => last.stream === stream && last.revision + 1 === revision && batch.every((event) => event.id !== id),
   })

@@ -1,5 +1,5 @@
 import type { Page } from '#index'
-import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
+import { decodeListCursor, encodeListCursor, skipRepeatedEvents, type EventStore, type RecordedEvent } from '#store'
 import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import type { AuditLog } from '#audit'

@@ -3,6 +3,7 @@ import { StoreUnavailableError, type JsonObject, type RecordedEvent } from '#sto
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
 import { isFileReplacedError } from './replaced-file.js'
+import { parseStoredId } from './repeated-ids.js'
 import { hasRevisionGapBefore } from './revision-gaps.js'
 
 /** Reading a page blocks the event loop, so pages are limited in both row count and size. */
@@ -147,7 +148,7 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
     throw new StoreCorruptedError(`SQLite store: the event at position ${position} is corrupt`)
   }
   return {
-    id,
+    id: parseStoredId(id, revision),
     type,
     stream,
     revision,

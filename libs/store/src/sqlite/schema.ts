@@ -8,8 +8,8 @@ export const sqliteApplicationId = 0x526d4c64
 export const initialFormatVersion = 2
 
 /**
- * The highest format that this release opens. A file gets this format with its first minimum-release mark. The schema stays the same, but
- * the releases that do not check the mark reject the file.
+ * The highest format that this release opens. A file gets this format with its first minimum-release mark or repeated event ID. The
+ * schema stays the same, but the releases that do not check the mark reject the file.
  */
 export const storeFormatVersion = 3
 

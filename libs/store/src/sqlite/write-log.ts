@@ -14,6 +14,7 @@ import type { LastAcknowledgedEvent } from './detect-loss.js'
 import { translateSqliteError } from './errors.js'
 import { queryStoreFormat } from './inspect-file.js'
 import { computeRowChecksum } from './integrity.js'
+import { toRepeatedId } from './repeated-ids.js'
 import { recordRevisionGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
 
@@ -75,6 +76,16 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
     'UPDATE events SET stream = ?, id = ?, type = ?, data = ?, metadata = ?, checksum = ? WHERE position = ? AND revision = ?',
   )
 
+  const raiseFormat = (): void => db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
+
+  const toStoredId = (stream: string, id: string, revision: number): string => {
+    if ((selectRevisionById.get(stream, id)?.['revision'] ?? revision) === revision) {
+      return id
+    }
+    raiseFormat()
+    return toRepeatedId(id, revision)
+  }
+
   const writeAll = (appends: readonly PreparedAppend[]): CommitResult => {
     let position = Number(selectLastPosition.get()!['position'])
     let lastWritten: LastAcknowledgedEvent | undefined
@@ -84,7 +95,9 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
       const storedRevisions = rows.map(({ id }) =>
         head < 0 ? undefined : (selectRevisionById.get(stream, id)?.['revision'] as number | undefined),
       )
-      const check = checkAppend(expected, head, storedRevisions)
+      // A migration copies events as they are, even if they repeat an ID.
+      const isCopy = firstRevision !== undefined && firstRevision > head
+      const check = checkAppend(expected, head, isCopy ? [] : storedRevisions)
       if (check.kind === 'conflict') {
         return { ok: false, expected, actual: head }
       }
@@ -96,15 +109,17 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
       if (nextRevision > head + 1) {
         recordRevisionGapBefore(db, position + 1)
       }
-      for (const [index, { id, type, data, metadata }] of rows.entries()) {
+      for (const [index, row] of rows.entries()) {
+        const { type, data, metadata } = row
         const revision = nextRevision + index
+        const id = isCopy ? toStoredId(stream, row.id, revision) : row.id
         position += 1
         const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
         insertEvent.run(position, stream, revision, id, type, data, metadata, checksum)
         lastWritten = { position, checksum }
       }
       if (stream === minimumReleaseStream) {
-        db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
+        raiseFormat()
       }
       const streamEndPosition = rows.length > 0 ? position : Number(lastInStream?.['position'] ?? -1)
       return { ok: true, revision: nextRevision + rows.length - 1, position: BigInt(streamEndPosition), idempotent: false }
@@ -118,7 +133,8 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
     rewrite: (events) =>
       inTransaction(db, () => {
         for (const event of events) {
-          const { stream, revision, id, type } = event
+          const { stream, revision, type } = event
+          const id = toStoredId(stream, event.id, revision)
           const position = Number(event.position)
           const data = JSON.stringify(event.data)
           const metadata = JSON.stringify(event.metadata)

@@ -35,7 +35,7 @@ export class OperationIndex {
   add(event: RoomEvent): void {
     const { occurredAt, recordedAt } = event.metadata
     this.#latestTime = [this.#latestTime, occurredAt, recordedAt].reduce((latest, time) => (time > latest ? time : latest))
-    if (isRequest(event)) {
+    if (isRequest(event) && !this.#operations.has(event.data.operationId)) {
       const { operationId, requestedBy, reason = null } = event.data
       const attribution = { requestedBy, ...(reason !== null && { reason }) }
       this.#operations.set(operationId, { operationId, attribution, requestedAt: recordedAt, revisions: [], settledAtMs: 0 })

@@ -4,6 +4,7 @@ import { isRoomNotFound } from '#live-engine'
 import {
   isFact,
   isRequestOrOutcome,
+  keepFirstCopies,
   readRoomEvents,
   sortAndDeduplicate,
   toInMemoryFact,
@@ -85,6 +86,15 @@ export class SegmentReader {
 
   /** Yields the facts, requests, and outcomes from revision `first` to revision `last`, in small batches. */
   async *readRange(roomId: string, first: number, last: number): AsyncGenerator<readonly RoomEvent[]> {
+    // Two copies of an event that is dated by its receipt have different times, so they could end up in different segments.
+    const receiptDatedIds = new Set<string>()
+    const isFirstCopy = ({ id, metadata }: RoomEvent): boolean => {
+      const isRepeated = receiptDatedIds.has(id)
+      if (metadata.timeSource === 'received') {
+        receiptDatedIds.add(id)
+      }
+      return !isRepeated
+    }
     for (let from = first; from <= last;) {
       await yieldIfBusy()
       const limit = Math.min(eventsPerRead, last - from + 1)
@@ -94,16 +104,16 @@ export class SegmentReader {
       }
       from = stored.at(-1)!.revision + 1
       yield readRoomEvents(stored, isRoomNotFound)
-        .filter((event) => event.revision <= last && (isFact(event) || isRequestOrOutcome(event)))
+        .filter((event) => event.revision <= last && (isFact(event) || isRequestOrOutcome(event)) && isFirstCopy(event))
         .map((event) => (isFact(event) ? toInMemoryFact(event) : event))
     }
   }
 }
 
-/** Separates facts from requests and outcomes, and removes duplicate facts. */
+/** Separates facts from requests and outcomes, and removes duplicates. */
 export const toSegmentEvents = (events: readonly RoomEvent[]): SegmentEvents => ({
   facts: sortAndDeduplicate(events.filter(isFact)),
-  calls: events.filter(isRequestOrOutcome),
+  calls: keepFirstCopies(events.filter(isRequestOrOutcome)),
 })
 
 /**
