@@ -59,8 +59,10 @@ export const createProgram = (): Command => {
   program
     .command('migrate')
     .description('Copy all events to another store and verify the copy (resumable). See docs/how-to/migrate-to-eventstoredb.md')
-    .requiredOption('--from <store>', `the source store, which no service may be using: ${storeFormats}`)
+    .requiredOption('--from <store>', `the source store: ${storeFormats}`)
     .option('--to <store>', `the target store (default: EVENT_STORE_URL): ${storeFormats}`)
+    .option('--from-prefix <prefix>', "the source ledger's EVENT_STORE_PREFIX")
+    .option('--to-prefix <prefix>', "the target ledger's EVENT_STORE_PREFIX (default: that variable, if --to is omitted)")
     .action(lazy(async () => (await import('./migrate/migrate.js')).migrateStore))
 
   program

@@ -20,7 +20,7 @@ describe('parseStoreOption', () => {
     expect([store.kind, describeEventStore(store)]).toEqual([kind, label])
   })
 
-  it.each(['', 'data/room-ledger.db', 'sqlite:', 'sqlite::memory:', 'esdb://', 'postgres://admin:hidden@host/db', 'kurrentdb://hidden'])(
+  it.each(['', 'data/room-ledger.db', 'sqlite:', 'sqlite::memory:', 'esdb://', 'postgres://admin:hidden@host/db', 'mysql://hidden'])(
     'rejects "%s" with an error that includes the option name but not its value',
     (text) => {
       const parse = () => parseStoreOption('--from', text)

@@ -198,8 +198,10 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   }
 
   const reindex = async (stream: string): Promise<void> => {
-    if (!isRoomStream(stream)) {
+    if (isOnAirStream(stream)) {
       await onAirWriter.reload(stream, indexedUpTo)
+    }
+    if (!isRoomStream(stream)) {
       return
     }
     const room = await builder.foldUpTo(stream, indexedUpTo)

@@ -1,10 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { getRoomIdOfStream } from '#room'
 import type { StreamRestriction } from '#store'
 
 /**
- * The kinds of problems that a room's stream can have. These are the server's restrictions (`StreamRestriction`) and two more:
- * - `foreign-events`: another program has written to the stream. Those events are skipped. This is also reported for the ledger's other
- *   streams, such as `webhooks`.
+ * The kinds of problems that one of the ledger's streams can have. These are the server's restrictions (`StreamRestriction`) and two more:
+ * - `foreign-events`: another program has written to the stream. Those events are skipped.
  * - `unreadable`: an event cannot be indexed, for example because a newer release wrote it.
  */
 export type StreamProblemKind = StreamRestriction | 'foreign-events' | 'unreadable'
@@ -28,8 +28,22 @@ const explanations: Readonly<Record<StreamProblemKind, string>> = {
   limited:
     "has $maxAge or $maxCount set, so the room loses its old events. Remove the limit from the stream's metadata before the next scavenge",
   truncated: "has lost its first events. To bring them back, remove $tb from the stream's metadata before the next scavenge",
-  'foreign-events': 'contains events that the ledger did not write. They are skipped. Make the other program use another stream prefix',
+  'foreign-events':
+    'contains events that the ledger did not write. They are skipped. Make the other program use other streams, or migrate the ledger to an EVENT_STORE_PREFIX',
   unreadable: 'has an event that cannot be indexed, so the room is out of date in lists',
+}
+
+const removeTruncation = "Remove $tb from the stream's metadata before the next scavenge"
+/** For the streams that hold the ledger's own records, such as `rewrittenEvents` or `webhooks`. */
+const nonRoomExplanations: typeof explanations = {
+  ...explanations,
+  'hard-deleted': 'was permanently deleted, but the ledger depends on it. Migrate the ledger to a new store before the next scavenge',
+  'access-denied': "has an ACL that denies reading, but the ledger depends on it. Correct the stream's ACL",
+  'soft-deleted': `was deleted, but the ledger depends on it. ${removeTruncation}`,
+  'read-only': "has an ACL that denies writing, but the ledger depends on it. Correct the stream's ACL",
+  limited:
+    "has $maxAge or $maxCount set, but the ledger depends on its events. Remove the limit from the stream's metadata before the next scavenge",
+  truncated: `was truncated, but the ledger depends on its events. ${removeTruncation}`,
 }
 
 export const streamProblemKinds = Object.keys(explanations) as readonly StreamProblemKind[]
@@ -39,7 +53,7 @@ export const streamProblemKinds = Object.keys(explanations) as readonly StreamPr
  * @param reason A description of the event that caused the problem.
  */
 export const describeStreamProblem = (stream: string, kind: StreamProblemKind, reason?: string | null): string =>
-  `Stream ${stream} ${explanations[kind]}${reason ? ` (${reason})` : ''}`
+  `Stream ${stream} ${(getRoomIdOfStream(stream) === undefined ? nonRoomExplanations : explanations)[kind]}${reason ? ` (${reason})` : ''}`
 
 const problemsSql = `
   SELECT stream, problem AS kind, position, reason FROM watched_streams WHERE problem IS NOT NULL

@@ -17,7 +17,7 @@ export {
 } from './skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
 export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './minimum-release.js'
-export { skipRepeatedEvents } from './repeated-events.js'
+export { getStreamPrefix } from './stream-prefix.js'
 export { waitForRevision } from './wait-for-revision.js'
 export { CacheInvalidation, type OutdatedStreams } from './cache-invalidation.js'
 export { StreamCache, type CacheSource } from './stream-cache.js'

@@ -6,7 +6,13 @@ import { callbackStreams } from '#ledger'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { createAuditSteps } from '../../support/audit-steps.js'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { buildCreateCallback, buildDestroyCallback, buildMemberCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { openTestStore } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'

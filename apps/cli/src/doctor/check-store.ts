@@ -7,6 +7,7 @@ import { findFaultedOutputStream, type Projections, type ProjectionStatus } from
 import { detectMisplacedLedger, openStore } from '#ledger/open'
 import { readLedgerFile } from '../stores.js'
 import { checkCheckpoints, checkSigning } from './check-signing.js'
+import { checkErasedDataOnDisk } from './check-erased-data.js'
 import { checkStreams } from './check-streams.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -32,18 +33,22 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     }
   }
   try {
-    const { store, projections } = await openStore(eventStore)
+    const opened = await openStore(eventStore)
+    const { store, projections } = opened
     try {
       const head = await store.head()
       const identity = await readLedgerIdentity(store)
-      const problem = identity && findVendorAppMismatch(identity, settings)
+      const isNewOnServer = !identity && eventStore.kind === 'eventstoredb'
+      const problem = isNewOnServer ? await detectMisplacedLedger(settings) : identity && findVendorAppMismatch(identity, settings)
       return [
         createOkFinding(
           'store',
           `${path ?? 'EventStoreDB'} is accessible and writable; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`,
         ),
         ...(problem ? [createErrorFinding('store', `${problem.variable} ${problem.message}`)] : []),
-        ...(path === undefined ? [...(await checkProjections(projections())), ...(await checkStreams(store))] : []),
+        ...(path === undefined
+          ? [...(await checkProjections(projections())), ...(await checkStreams(store)), ...(await checkErasedDataOnDisk(opened))]
+          : []),
         ...(await checkSigning(settings, store)),
       ]
     } finally {

@@ -1,6 +1,6 @@
 import { describeStreamProblem, type StreamProblemKind } from '#index'
 import { projectionStreamPrefixes } from '#ledger'
-import { nonRoomStreams } from '#ledger/open'
+import { isLedgerStream, ledgerStreams, stateStreams } from '#ledger/open'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
@@ -17,8 +17,8 @@ const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard
 /** Finds the ledger's streams and projection output streams that another program has modified. */
 export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
   const { findings, deletedStreams, isComplete } = await scanEvents(store)
-  const configuredRooms = (await store.listConfiguredStreams?.(roomPrefixes)) ?? []
-  for (const stream of new Set([...deletedStreams, ...configuredRooms])) {
+  const configuredStreams = ((await store.listConfiguredStreams?.(ledgerStreams)) ?? []).filter(isLedgerStream)
+  for (const stream of new Set([...deletedStreams, ...configuredStreams])) {
     const restriction = (await store.inspectStream?.(stream))?.restriction
     if (restriction) {
       findings.push(toFinding(stream, restriction))
@@ -36,15 +36,17 @@ export const checkStreams = async (store: EventStore): Promise<readonly DoctorFi
   return shownFindings
 }
 
-const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): DoctorFinding =>
-  (permanentProblems.includes(kind) ? createNoteFinding : createErrorFinding)('streams', describeStreamProblem(stream, kind, reason))
+const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): DoctorFinding => {
+  const endangersState = stateStreams.includes(stream) && kind !== 'foreign-events'
+  const createFinding = permanentProblems.includes(kind) && !endangersState ? createNoteFinding : createErrorFinding
+  return createFinding('streams', describeStreamProblem(stream, kind, reason))
+}
 
 const scanEvents = async (store: EventStore) => {
   const findings = new Map<string, DoctorFinding>()
   const deletedStreams = new Set<string>()
   let isComplete = false
-  const prefixes = [...roomPrefixes, ...nonRoomStreams]
-  for await (const batch of store.follow({ prefixes, signal: AbortSignal.timeout(scanTimeoutMs) })) {
+  for await (const batch of store.follow({ prefixes: ledgerStreams, signal: AbortSignal.timeout(scanTimeoutMs) })) {
     for (const { stream, position, foreign, metadata } of batch.events) {
       if (foreign !== undefined) {
         findings.set(`foreign ${stream}`, toFinding(stream, 'foreign-events', `position ${position}: ${foreign}`))
@@ -55,7 +57,7 @@ const scanEvents = async (store: EventStore) => {
         )
       }
     }
-    batch.deleted?.filter(isPerRoomStream).forEach((stream) => deletedStreams.add(stream))
+    batch.deleted?.filter(isLedgerStream).forEach((stream) => deletedStreams.add(stream))
     if (batch.caughtUp) {
       isComplete = true
       break

@@ -7,12 +7,13 @@ import {
   RevisionGapFinder,
   type MissingEvents,
 } from '#audit'
-import { projectionStreamPrefixes, merkleTreeStreams } from '#ledger'
-import type { AppendResult, EventStore, EventToAppend, RecordedEvent } from '#store'
+import { merkleTreeStreams } from '#ledger'
+import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, ProgressRunner } from '../progress.js'
 import { UserError } from '../run-command.js'
 import { compareLogs, computeLogDigest } from './compare-logs.js'
+import { isProjectionOutput, type StreamSelector } from './select-streams.js'
 
 /**
  * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a second
@@ -21,8 +22,17 @@ import { compareLogs, computeLogDigest } from './compare-logs.js'
  * events
  * @throws StoreUnavailableError if a store becomes unreachable. Call the function again to resume.
  */
-export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: ProgressRunner) => {
-  const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
+export const migrateLog = async (
+  source: EventStore,
+  target: EventStore,
+  runWithProgress: ProgressRunner,
+  isSelected: StreamSelector = () => true,
+) => {
+  // A running service may keep writing to the source, so every pass stops at the same position.
+  const end = await source.head()
+  await source.syncRewrites?.()
+  const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream)
+  const sourceLog = (after = -1n) => selectEvents(source.readAll({ after }), isCopied, end)
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),
   )
@@ -31,13 +41,16 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
   // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
-  const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
+  const targetLog = () =>
+    selectEvents(target.readAll({ prefixes: [...comparedPrefixes] }), (stream) => comparedPrefixes.has(getStreamPrefix(stream)))
 
   const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target with the source', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
   )
   if (!isPrefix) {
-    throw new UserError(`The target contains ledger events that do not match the source, so it was not changed. ${difference}`)
+    throw new UserError(
+      `The target contains ledger events that do not match the source, so it was not changed. ${difference} If an erasure or retention has changed the source since the last run, start again with an empty target.`,
+    )
   }
   if (difference) {
     await runWithProgress('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
@@ -47,7 +60,10 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
     Promise.all([computeLogDigest(sourceLog(), advance), computeLogDigest(targetLog(), advance)]),
   )
   const isSame = sourceDigest.count === targetDigest.count && sourceDigest.sha256 === targetDigest.sha256
+  const newer = await computeLogDigest(selectEvents(source.readAll({ after: end }), isCopied), () => undefined)
   return {
+    /** The number of events that were written to the source during this run. They have not been copied. */
+    remaining: newer.count,
     /** The number of events that an earlier run had already copied. */
     found: common,
     copied: count - common,
@@ -109,18 +125,12 @@ const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent)
   return undefined
 }
 
-/**
- * The prefixes of streams that EventStoreDB's projections emit. These streams are not copied, because the target regenerates them, and a
- * projection fails if anything else writes to its streams.
- */
-const derivedPrefixes: ReadonlySet<string> = new Set(projectionStreamPrefixes)
-
-/** Returns a stream's category prefix, such as `room-` for `room-demo`. Returns the whole name if it has no dash. */
-const getStreamPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
-
-async function* filterByPrefix(events: AsyncIterable<RecordedEvent>, isWanted: (prefix: string) => boolean): AsyncGenerator<RecordedEvent> {
+async function* selectEvents(events: AsyncIterable<RecordedEvent>, isWanted: StreamSelector, end?: bigint): AsyncGenerator<RecordedEvent> {
   for await (const event of events) {
-    if (isWanted(getStreamPrefix(event.stream))) {
+    if (end !== undefined && event.position > end) {
+      return
+    }
+    if (isWanted(event.stream)) {
       yield event
     }
   }
@@ -184,5 +194,6 @@ export const batchByStream = (events: AsyncIterable<RecordedEvent>): AsyncIterab
     count: 500,
     size: 512 * 1024,
     sizeOf: ({ type, data, metadata }) => Buffer.byteLength(JSON.stringify([type, data, metadata])) + 100,
-    follows: ({ stream, revision, id }, last, batch) => last.stream === stream && last.revision + 1 === revision && batch.every((event) => event.id !== id),
+    follows: ({ stream, revision, id }, last, batch) =>
+      last.stream === stream && last.revision + 1 === revision && batch.every((event) => event.id !== id),
   })

@@ -5,6 +5,7 @@ import {
   createSettingsReader,
   SettingsError,
   describeEventStore,
+  findPrefixProblem,
   parseEventStoreUrl,
   invalidEventStoreUrlMessage,
   type EventStoreSettings,
@@ -16,40 +17,62 @@ import { logger } from '../logger.js'
 import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
 import { checkStoreExists } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
+import { selectStreamsToCopy } from './select-streams.js'
+
+interface MigrateOptions {
+  readonly from: string
+  readonly to?: string
+  readonly fromPrefix?: string
+  readonly toPrefix?: string
+}
 
 /** Runs `room-ledger migrate`. Returns exit code 0 only if the source and target contain identical events after the copy. */
-export const migrateStore = async (options: { readonly from: string; readonly to?: string }): Promise<number> => {
-  const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to ?? readConfiguredStoreUrl())]
+export const migrateStore = async (options: MigrateOptions): Promise<number> => {
+  const from = parseStoreOption('--from', options.from, options.fromPrefix)
+  const { url, prefix } = options.to === undefined ? readConfiguredStore() : { url: options.to, prefix: undefined }
+  const to = parseStoreOption('--to', url, options.toPrefix ?? prefix)
   const sqliteFiles = [from, to].flatMap((store) => (store.kind === 'sqlite' ? [store.path] : []))
   const copyEvents = () =>
-    withStores(from, to, (source, target) => withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))))
-  const { found, copied, source, target, difference } = await withPreservedFileOwnership(copyEvents, sqliteFiles)
+    withStores(from, to, (source, target) =>
+      withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr), selectStreamsToCopy(from, to))),
+    )
+  const { found, copied, remaining, source, target, difference } = await withPreservedFileOwnership(copyEvents, sqliteFiles)
+  if (from.kind === 'eventstoredb' && source.count === 0) {
+    throw new UserError(`--from ${describeEventStore(from)} contains no ledger. Check the URL and --from-prefix.`)
+  }
   const width = Math.max(describeEventStore(from).length, describeEventStore(to).length)
   print(`${formatCount(copied, 'event')} copied, ${found} already present.\n`)
   print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
   print(`to    ${describeEventStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
-  if (difference === undefined) {
-    print('Verified: the same events in the same order.\n')
-  } else {
+  if (difference !== undefined) {
     print(`NOT VERIFIED: the two logs differ. ${difference} Stop all writes to both stores and run the same command again.\n`)
+    return 1
   }
-  return difference === undefined ? 0 : 1
+  if (remaining > 0) {
+    print(
+      `NOT FINISHED: the copy matches so far, but the source has received ${formatCount(remaining, 'more event')}. Stop every instance, or restart it with --inbox-only, and run the same command again.\n`,
+    )
+    return 1
+  }
+  print('Verified: the same events in the same order.\n')
+  return 0
 }
 
 /**
- * Reads the target store's URL from `EVENT_STORE_URL` in the process environment. `.env` is ignored, because it usually still points to
- * the source store.
+ * Reads the target store from `EVENT_STORE_URL` and `EVENT_STORE_PREFIX` in the process environment. `.env` is ignored, because it usually
+ * still points to the source store.
  */
-const readConfiguredStoreUrl = (): string => {
-  const { secret, problems } = createSettingsReader(process.env)
+const readConfiguredStore = (): { readonly url: string; readonly prefix: string | undefined } => {
+  const { secret, string, problems } = createSettingsReader(process.env)
   const url = secret('EVENT_STORE_URL')
+  const prefix = string('EVENT_STORE_PREFIX')
   if (problems.length > 0) {
     throw new SettingsError(problems)
   }
   if (url === undefined) {
     throw new UserError('Specify the target store with --to or EVENT_STORE_URL.')
   }
-  return url
+  return { url, prefix }
 }
 
 type StoreOption = '--from' | '--to'
@@ -58,13 +81,17 @@ type StoreOption = '--from' | '--to'
  * Parses the store URL of `--from` or `--to`.
  * @throws UserError
  */
-export const parseStoreOption = (option: StoreOption, url: string): EventStoreSettings => {
+export const parseStoreOption = (option: StoreOption, url: string, prefix?: string): EventStoreSettings => {
   const store = parseEventStoreUrl(url)
   if (!store) {
     throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
   }
+  const prefixProblem = prefix === undefined ? undefined : findPrefixProblem(store, prefix)
+  if (prefixProblem !== undefined) {
+    throw new UserError(`${option}-prefix ${prefixProblem}`)
+  }
   if (store.kind === 'eventstoredb') {
-    return store
+    return prefix === undefined ? store : { ...store, prefix }
   }
   // A shell does not expand the ~ in `sqlite:~/ledger.db`.
   const { resolvePath, problems } = createSettingsReader({})
@@ -118,7 +145,7 @@ const openStoreOption = async (option: StoreOption, settings: EventStoreSettings
 
 const isSameStore = (from: EventStoreSettings, to: EventStoreSettings): boolean => {
   if (from.kind === 'eventstoredb') {
-    return to.kind === 'eventstoredb' && from.connectionString === to.connectionString
+    return to.kind === 'eventstoredb' && from.connectionString === to.connectionString && from.prefix === to.prefix
   }
   if (to.kind === 'eventstoredb') {
     return false

@@ -4,7 +4,7 @@ import type { HealthCheck, HealthResult } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 
 /**
- * Counts the streams that were changed outside this service. Each affects at most one room, so the instance stays ready. This endpoint is
+ * Counts the streams that were changed outside this service. The other streams still work, so the instance stays ready. This endpoint is
  * public, so the stream names appear only in `GET /v1/status`.
  */
 @Injectable()

@@ -1,7 +1,7 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
-import { addSettingNameToStoreError, openLedger } from '#ledger/open'
+import { addSettingNameToStoreError, openLedger, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
@@ -42,6 +42,7 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
       startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
       whileWaiting(),
     ])
+    saveLastUsedPrefix(settings)
     const { roomIndex, auditLog } = readSide
     const projections = openProjections(logger.child({ context: 'projections' }))
     const close = async (): Promise<void> => {

@@ -14,6 +14,7 @@ export const createMemoryEventIndex = (store, streams: readonly string[], events
     streams,
     status: () => ({ size: index.size() }),
     indexAt: index.indexAt,
+    indexOf: index.indexOf,
     readEvents: (query, options) => readMatchingEvents({ store, streams, read: (run) => run(index) }, [query].flat(), options),
   }
 }

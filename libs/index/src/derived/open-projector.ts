@@ -6,6 +6,7 @@ import {
   markErrorAsSensitive,
   LogReplacedError,
   pauseFor,
+  getStreamPrefix,
   isForeignEvent,
   type LogBatch,
   type RecordedEvent,
@@ -131,6 +132,8 @@ export const openProjector = async (
 
   const isSourceStream = (stream: string): boolean => prefixes.some((prefix) => stream.startsWith(prefix))
 
+  const isMonitoredStream = (stream: string): boolean => monitoredPrefixes.includes(getStreamPrefix(stream))
+
   const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
     let buffered: RecordedEvent[] = []
     const flush = async (count: number): Promise<void> => {
@@ -157,7 +160,7 @@ export const openProjector = async (
       if (deleted.length > 0) {
         writer.remove?.(deleted)
       }
-      writer.watch?.([...deleted, ...reconfigured])
+      writer.watch?.([...deleted, ...reconfigured, ...[...(batch.deleted ?? []), ...(batch.reconfigured ?? [])].filter(isMonitoredStream)])
       // While catching up, wait for a full batch, because one large transaction is cheaper than many small ones.
       while (buffered.length >= (caughtUp ? 1 : batchSize)) {
         await flush(batchSize)

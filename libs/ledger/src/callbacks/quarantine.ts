@@ -1,5 +1,5 @@
 import type { Page } from '#index'
-import { decodeListCursor, encodeListCursor, skipRepeatedEvents, type EventStore, type RecordedEvent } from '#store'
+import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
 import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import type { AuditLog } from '#audit'
@@ -31,7 +31,7 @@ export const createQuarantine = (
   store: EventStore,
   receive: CallbackReceiver['receive'],
   now: () => string,
-  auditLog: Pick<AuditLog, 'readEvents'>,
+  auditLog: Pick<AuditLog, 'readEvents' | 'indexOf' | 'indexAt'>,
 ) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
     for await (const event of auditLog.readEvents({ eventIds: [eventId] })) {
@@ -41,6 +41,10 @@ export const createQuarantine = (
     }
     return undefined
   }
+  /** Two instances of an earlier release could both store a callback. A lookup by ID finds the first copy. */
+  const isSecondCopy = ({ id, position }: RecordedEvent): boolean =>
+    (auditLog.indexOf(id) ?? Infinity) < (auditLog.indexAt(position) ?? Infinity)
+
   return {
     list: async (limit: number, cursor?: string): Promise<Page<QuarantinedCallback> | Refusal> => {
       const afterPosition = cursor === undefined ? '-1' : (decodeListCursor(cursor, ['text'])?.[0] ?? '')
@@ -50,7 +54,7 @@ export const createQuarantine = (
       const items: QuarantinedCallback[] = []
       let lastPosition: bigint | undefined
       for await (const event of auditLog.readEvents({ types: ['CallbackQuarantined'] }, { after: BigInt(afterPosition) })) {
-        if (!isQuarantinedCallback(event)) {
+        if (!isQuarantinedCallback(event) || isSecondCopy(event)) {
           continue
         }
         if (items.length === limit) {

@@ -1,4 +1,4 @@
-import type { RecordedEvent } from '#store'
+import { getStreamPrefix, type RecordedEvent } from '#store'
 import {
   findOnAirEventDefect,
   findRoomEventDefect,
@@ -21,6 +21,5 @@ export const findEventDefect = (event: RecordedEvent): string | undefined => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return findOnAirEventDefect(parseOnAirStreamName(stream), event)
   }
-  const prefix = stream.slice(0, stream.indexOf('-') + 1)
-  return streamFormats.get(prefix || stream)?.(event)
+  return streamFormats.get(getStreamPrefix(stream))?.(event)
 }

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { getStagedRestorePath, isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
+import { readLastUsedPrefix } from './last-used-prefix.js'
 
 type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
@@ -19,6 +20,10 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
   if (eventStore.kind === 'sqlite' && existsSync(getStagedRestorePath(eventStore.path))) {
     return toSettingProblem(eventStore, 'a restore was interrupted: run room-ledger restore again')
   }
+  const lastPrefix = readLastUsedPrefix(dataDir)
+  if (eventStore.kind === 'eventstoredb' && lastPrefix !== undefined && lastPrefix !== (eventStore.prefix ?? '')) {
+    return describeChangedPrefix(dataDir, lastPrefix)
+  }
   const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
     const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined
@@ -34,11 +39,23 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
   if (storesInDataDir.length > 0 || !hasDerivedFiles) {
     return undefined
   }
+  // Releases without prefixes left no record of the last one.
+  if (eventStore.kind === 'eventstoredb' && eventStore.prefix !== undefined && lastPrefix === undefined) {
+    return describeChangedPrefix(dataDir, '')
+  }
   const remedy = `set EVENT_STORE_URL to its location, such as ${legacyLedgerPath} in the directory where the service used to be started`
   return toSettingProblem(
     eventStore,
     `the files in ${resolve(dataDir)} belong to an existing ledger: ${remedy}. To start a new ledger, use a different DATA_DIR`,
   )
+}
+
+const describeChangedPrefix = (dataDir: string, lastPrefix: string): SettingProblem => {
+  const remedy = lastPrefix === '' ? 'without a prefix: unset it' : `with the prefix ${lastPrefix}: set it to ${lastPrefix}`
+  return {
+    variable: 'EVENT_STORE_PREFIX',
+    message: `selects no ledger yet, but ${resolve(dataDir)} belongs to a ledger ${remedy}, or copy that ledger with room-ledger migrate. To start a new ledger, use a different DATA_DIR`,
+  }
 }
 
 const toSettingProblem = (eventStore: Settings['eventStore'], message: string): SettingProblem => ({

@@ -3,7 +3,7 @@ import type { Logger } from 'pino'
 import { loadCursorCipher, StoreUnavailableError, UnreadableLedgerError } from '#store'
 import { UnusableStoreFileError } from '#store/sqlite'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
-import { SettingsError, findVendorAppMismatch, type Settings } from '#platform/settings'
+import { SettingsError, describeEventStore, findVendorAppMismatch, type Settings } from '#platform/settings'
 import { detectMisplacedLedger } from './find-other-ledger.js'
 import { isInvalidStoreUrl } from './invalid-store-url.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
@@ -33,6 +33,7 @@ export const openLedger = async (settings: Settings, logger: Logger, onWaiting?:
   try {
     if (eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))) {
       await assertNoOtherLedger(settings)
+      logger.info(`Starting a new ledger at ${describeEventStore(eventStore)}`)
     }
     const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
     const problem = findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)

@@ -11,9 +11,12 @@ import {
 } from '#store/projections'
 import { isFact } from '#room'
 import { findEventDefect } from './find-defect.js'
+import { stateStreams } from './stream-formats.js'
 
 export interface OpenedStore {
   readonly store: EventStore
+  /** The rewritten events whose original content is still on the server's disk. Absent with SQLite, which removes that content. */
+  readonly maskedEvents?: { readonly isEmpty: () => boolean; readonly has: (position: bigint) => boolean }
   /**
    * Creates the ledger's projections. They run on the server with EventStoreDB, and in this process with SQLite. Stop them before closing
    * the store.
@@ -59,10 +62,15 @@ const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, o
   }
   // The driver is slow to load, so import it only when it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
-  const { store: serverStore, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs, onWaiting })
+  const {
+    store: serverStore,
+    projections,
+    rewritten,
+  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting })
   const store = withMinimumReleaseChecks(markForeignEvents(serverStore, findEventDefect))
   return {
     store,
+    maskedEvents: { isEmpty: () => rewritten.upTo() < 0n, has: rewritten.isAt },
     projections: (projectionsLogger) => {
       const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
       const embedded = createEmbeddedProjections(store, projectionDefinitions)

@@ -4,8 +4,8 @@
  */
 import { checkpointStreamName } from '#audit'
 import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/verify'
-import { emptiedEventType, fieldChecks, findMetadataDefect } from '#room'
-import { ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
+import { emptiedEventType, fieldChecks, findMetadataDefect, perRoomStreamPrefixes } from '#room'
+import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
 import {
   accessEventType,
   accessLogStream,
@@ -147,5 +147,16 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
   }),
 )
 
-/** The names and prefixes of the streams that `streamFormats` describes. */
-export const nonRoomStreams: readonly string[] = [...streamFormats.keys()]
+/** The names and prefixes of the streams that the ledger writes, except room and on-air streams. */
+export const nonRoomStreams: readonly string[] = [...streamFormats.keys(), 'rewrittenEvents']
+
+/** These streams can be long, and the ledger's state depends on their last event at most. */
+const historyStreams: readonly string[] = [accessLogStream, checkpointStreamName, 'imports', 'projectionDeployments']
+
+/** The streams that hold the ledger's own state, such as its erasures, legal holds, keys, and webhooks. */
+export const stateStreams = nonRoomStreams.filter((name) => !name.endsWith('-') && !historyStreams.includes(name))
+
+/** The names and prefixes of all streams that the ledger writes. */
+export const ledgerStreams: readonly string[] = [...perRoomStreamPrefixes, ...nonRoomStreams]
+
+export const isLedgerStream = (stream: string): boolean => ledgerStreams.includes(getStreamPrefix(stream))

@@ -7,7 +7,13 @@ export { makeOutputNonBlocking } from '../observability/non-blocking-output.js'
 export { escapeControlCharacters } from '../observability/escape-control-characters.js'
 export { isVariableSet, isVendorConfigured, type Environment } from './environment.js'
 export { listEnvWarnings, withEnvFile } from './env-file.js'
-export { describeEventStore, parseEventStoreUrl, invalidEventStoreUrlMessage, type EventStoreSettings } from './event-store-url.js'
+export {
+  describeEventStore,
+  findPrefixProblem,
+  parseEventStoreUrl,
+  invalidEventStoreUrlMessage,
+  type EventStoreSettings,
+} from './event-store-url.js'
 export { findExposedFiles, isAccessibleToOthers } from './exposed-files.js'
 export { checkDataDirectory, checkFileAccess, checkDirectoryWritable, checkSinkDirectory, isTemporaryProblem } from './file-checks.js'
 export { loadSettings, readSettings, type Settings } from './load-settings.js'

@@ -2,7 +2,7 @@ import { BlockList } from 'node:net'
 import { join } from 'node:path'
 import { scopes, type Scope } from '../auth/credential.js'
 import { isLoopback, parseIpRanges } from './addresses.js'
-import { invalidEventStoreUrlMessage, parseEventStoreUrl, type EventStoreSettings } from './event-store-url.js'
+import { invalidEventStoreUrlMessage, findPrefixProblem, parseEventStoreUrl, type EventStoreSettings } from './event-store-url.js'
 import { expandHomeDirectory } from './raw-values.js'
 import type { SettingsReader } from './settings-reader.js'
 
@@ -134,8 +134,21 @@ export const readDeliveryAllowlist = ({ list, report }: SettingsReader, isSandbo
   return { hosts: new Set(hosts), networks: networks ?? new BlockList() }
 }
 
+export const readEventStoreSettings: typeof readEventStoreUrl = (reader, dataDir, sandboxMode) => {
+  const store = readEventStoreUrl(reader, dataDir, sandboxMode)
+  const prefix = reader.string('EVENT_STORE_PREFIX')
+  if (prefix === undefined) {
+    return store
+  }
+  const problem = findPrefixProblem(store, prefix)
+  if (problem !== undefined) {
+    reader.report('EVENT_STORE_PREFIX', problem)
+  }
+  return store.kind === 'sqlite' ? store : { ...store, prefix }
+}
+
 /** Reads `EVENT_STORE_URL`. For EventStoreDB, it also checks the other settings that this store requires. */
-export const readEventStoreSettings = (
+const readEventStoreUrl = (
   { string, secret, resolvePath, report }: SettingsReader,
   dataDir: string,
   sandboxMode: 'allow' | 'beside' | undefined,

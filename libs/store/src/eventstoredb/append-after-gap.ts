@@ -17,8 +17,8 @@ export const createRevisionGapAppender =
   (connection: EsdbConnection, append: EventStore['append'], retryForMs: number): NonNullable<EventStore['appendAfterGap']> =>
   async (stream, events, lastRevision, firstRevision) => {
     if (firstRevision > lastRevision + 1) {
- await withRetry(connection, retryForMs, () => connection.client.setStreamMetadata(stream, { truncateBefore: firstRevision }))
-}
+      await withRetry(connection, retryForMs, () => connection.client.setStreamMetadata(stream, { truncateBefore: firstRevision }))
+    }
     for (let head = lastRevision; head < firstRevision - 1;) {
       const length = Math.min(placeholdersPerAppend, firstRevision - 1 - head)
       const placeholders = Array.from({ length }, () => ({ id: randomUUID(), type: placeholderEventType, data: {}, metadata: {} }))

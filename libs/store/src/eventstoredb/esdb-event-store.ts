@@ -23,6 +23,8 @@ export interface EsdbEventStoreDeps {
   readonly retryForMs: number
   /** The position of the last event in the log when the store was opened. */
   readonly head: bigint
+  /** The prefix for the stream that `assertWritable` writes to. */
+  readonly namePrefix?: string
 }
 
 /**
@@ -34,7 +36,7 @@ export interface EsdbEventStoreDeps {
  * The server does not report whether it deduplicated an append. `idempotent` is true if the log was known to have reached the returned
  * position before the append, and `unknown` otherwise.
  */
-export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: EsdbEventStoreDeps): EventStore => {
+export const createEsdbEventStore = ({ connection, reader, retryForMs, head, namePrefix = '' }: EsdbEventStoreDeps): EventStore => {
   const { closing } = connection
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
@@ -91,7 +93,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
         throw createStoreClosedError()
       }
       if (performance.now() - lastWriteAt > recentWriteMs) {
-        await append('writeCheck', [writeCheckEvent], 'noStream')
+        await append(`${namePrefix}writeCheck`, [writeCheckEvent], 'noStream')
       }
     },
     close: async () => {

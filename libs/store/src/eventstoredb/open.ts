@@ -6,13 +6,19 @@ import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
 import { isServerStarting } from './client-errors.js'
+import { withStreamPrefix } from './prefixed-store.js'
 import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
-import { createRewritableStore } from './rewriting/rewritable-store.js'
+import { createRewritableStore, overlayStream } from './rewriting/rewritable-store.js'
+import { withCompleteStateStreams } from './state-streams.js'
 
 export interface EsdbEventStoreOptions {
   /** For example, `esdb://user:password@host:2113?tls=true`. See the EventStoreDB documentation for the options. */
   readonly connectionString: string
+  /** If set, the names of all streams and projections on the server begin with this prefix and a dot. */
+  readonly prefix?: string | undefined
+  /** The streams that must be read completely, even if the server hides some of their events. */
+  readonly stateStreams?: readonly string[] | undefined
   /** Receives warnings about the connection string, which never include the password. */
   readonly logger?: Logger | undefined
   /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailableError`. Default: 10,000. */
@@ -44,7 +50,7 @@ const retryAtStartupForMs = 6_000
  * await running.start()
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
-  const { connectionString, logger, retryForMs = 10_000, onWaiting } = options
+  const { connectionString, prefix, stateStreams = [], logger, retryForMs = 10_000, onWaiting } = options
   const connection = openEsdbConnection(connectionString, logger)
   if (hasCredentialsWithoutTls(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
@@ -73,8 +79,10 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   }
 
   const reader = createEsdbReader(connection, retryForMs)
-  const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head }))
-  const { store, rewritten } = await createRewritableStore(serverStore, logger).catch(async (error: unknown) => {
+  const namePrefix = prefix === undefined ? '' : `${prefix}.`
+  const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head, namePrefix }))
+  const ledgerStore = withCompleteStateStreams(withStreamPrefix(serverStore, namePrefix), [overlayStream, ...stateStreams])
+  const { store, rewritten } = await createRewritableStore(ledgerStore, logger).catch(async (error: unknown) => {
     await connection.close()
     throw error
   })
@@ -88,7 +96,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
      * @throws the error from `check` if a projection's source is invalid
      */
     projections: (definitions: readonly ProjectionDefinition[], projectionOptions: EsdbProjectionsOptions): Projections =>
-      createEsdbProjections(connection, reader, store, definitions, projectionOptions),
+      createEsdbProjections(connection, store, definitions, { ...projectionOptions, namePrefix }),
   }
 }
 

@@ -5,6 +5,8 @@ export interface ProjectionDefinition {
   readonly name: string
   /** Increase this when a source change makes the existing output outdated. The projection is then rebuilt from the start of the log. */
   readonly version: number
+  /** The earlier versions that emit the same entries. Replacing their source does not rebuild the projection. */
+  readonly equivalentVersions?: readonly number[]
   readonly source: string
   /** Whether the source may call `emit`. EventStoreDB calls this setting `emitEnabled`. */
   readonly emits: boolean
@@ -14,21 +16,19 @@ export interface ProjectionDefinition {
 const readSource = (name: string): string => readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8')
 
 /** Projections cannot import modules, so the shared helper code is prepended to each projection's source. */
-const defineProjection = (name: string, version: number): ProjectionDefinition => ({
+const defineProjection = (name: string, version: number, equivalentVersions: readonly number[]): ProjectionDefinition => ({
   name,
   version,
+  equivalentVersions,
   source: `${readSource('shared')}\n${readSource(name)}`,
   emits: true,
 })
 
 /**
- * The ledger's projections. Increase a projection's version whenever its output changes, so that the old entries are replaced.
- *
- * Once a version is released, avoid cosmetic edits to its `.js` files, even to comments. At startup, each instance compares its source with
- * the server's byte for byte, and redeploys if the sources differ at the same version. Two releases that share a server would then
- * overwrite each other's source at every start.
+ * The ledger's projections. Increase a version only if the output changes, because direct subscribers then receive every entry again. Any
+ * other edit is deployed without a rebuild.
  */
 export const projectionDefinitions: readonly ProjectionDefinition[] = [
-  defineProjection('room-history', 3),
-  defineProjection('owner-trail', 3),
+  defineProjection('room-history', 3, [2]),
+  defineProjection('owner-trail', 3, [2]),
 ]

@@ -5,4 +5,4 @@ import type { ProjectionStatus } from './projections.js'
  * after another program deletes an output stream or writes to it.
  */
 export const findFaultedOutputStream = ({ status, stateReason }: Pick<ProjectionStatus, 'status' | 'stateReason'>): string | undefined =>
-  status === 'Faulted' ? /(?:roomHistory|ownerTrail)-[^\s']+/.exec(stateReason ?? '')?.[0] : undefined
+  status === 'Faulted' ? /(?:[a-z\d]+\.)?(?:roomHistory|ownerTrail)-[^\s']+/.exec(stateReason ?? '')?.[0] : undefined

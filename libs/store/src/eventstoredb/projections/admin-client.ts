@@ -18,9 +18,11 @@ const changeTimeoutMs = 2_000
  * Wraps the server's projection management API. Reads are retried only while the server is unavailable. Changes are not retried.
  *
  * @param retryForMs How long to retry a read.
+ * @param namePrefix Is added to every name, except those of system projections.
  */
-export const createProjectionAdminClient = (connection: EsdbConnection, retryForMs: number) => {
+export const createProjectionAdminClient = (connection: EsdbConnection, retryForMs: number, namePrefix = '') => {
   const { closing } = connection
+  const toServerName = (name: string): string => (name.startsWith('$') ? name : namePrefix + name)
   const sendQuery = <T>(request: (client: EventStoreDBClient) => Promise<T>): Promise<T> =>
     withRetry(connection, retryForMs, () => request(connection.client).catch(rethrowProjectionError))
 
@@ -55,12 +57,12 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
 
   return {
     create: (name: string, query: string, emitEnabled: boolean) =>
-      sendChange((client, options) => client.createProjection(name, query, { ...options, emitEnabled })),
+      sendChange((client, options) => client.createProjection(toServerName(name), query, { ...options, emitEnabled })),
     update: (name: string, query: string, emitEnabled: boolean) =>
-      sendChange((client, options) => client.updateProjection(name, query, { ...options, emitEnabled })),
-    reset: (name: string) => sendChange((client, options) => client.resetProjection(name, options)),
-    enable: (name: string) => sendChange((client, options) => client.enableProjection(name, options)),
-    disable: (name: string) => sendChange((client, options) => client.disableProjection(name, options)),
+      sendChange((client, options) => client.updateProjection(toServerName(name), query, { ...options, emitEnabled })),
+    reset: (name: string) => sendChange((client, options) => client.resetProjection(toServerName(name), options)),
+    enable: (name: string) => sendChange((client, options) => client.enableProjection(toServerName(name), options)),
+    disable: (name: string) => sendChange((client, options) => client.disableProjection(toServerName(name), options)),
     /**
      * Fetches a projection's status.
      *
@@ -69,17 +71,17 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     status: (name: string) =>
       sendQuery(async (client) => {
         await connectToLeader(client, readTimeoutMs)
-        return client.getProjectionStatus(name, { deadline: statusTimeoutMs })
+        return client.getProjectionStatus(toServerName(name), { deadline: statusTimeoutMs })
       }),
     /** Returns the history of a projection's definition on the server, oldest first. The list is empty for an unknown projection. */
     records: async (name: string): Promise<ProjectionRecord[]> => {
-      const events = await readSystemStream(`$projections-${name}`)
+      const events = await readSystemStream(`$projections-${toServerName(name)}`)
       return events.filter(({ event }) => event?.type === '$ProjectionUpdated').map(({ event }) => toProjectionRecord(event!.data))
     },
     /** Returns the server's numeric ID of a projection, which appears in the metadata of every event that the projection emits. */
     findId: async (name: string): Promise<number | undefined> => {
       const events = await readSystemStream('$projections-$all')
-      const creation = events.findLast(({ event }) => event?.type === '$ProjectionCreated' && decodeText(event.data) === name)
+      const creation = events.findLast(({ event }) => event?.type === '$ProjectionCreated' && decodeText(event.data) === toServerName(name))
       return creation?.event && Number(creation.event.revision)
     },
   }

@@ -5,11 +5,11 @@ import type { ProjectionDefinition, Projections, ProjectionStatus } from '#store
 import { createCategoryReader } from '../categories.js'
 import type { EsdbConnection } from '../connection.js'
 import { isTransient } from '../client-errors.js'
-import type { EsdbReader } from '../read.js'
 import { withRetry } from '../retry.js'
 import { deployProjection, withDeploymentLease, findNextDeploymentStep } from './deploy.js'
 import { createDeploymentCache } from './deployment-cache.js'
-import { addVersionHeader } from './plan.js'
+import { chooseDeploymentTarget, type DeploymentTarget } from './plan.js'
+import { addPrefixToSource } from './prefixed-source.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isProjectionRejection } from './errors.js'
 import { createProjectionAdminClient } from './admin-client.js'
@@ -36,23 +36,22 @@ const rebuildPollIntervalMs = 100
 /** Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
   connection: EsdbConnection,
-  reader: EsdbReader,
   store: EventStore,
   definitions: readonly ProjectionDefinition[],
-  { check, logger }: EsdbProjectionsOptions,
+  { check, logger, namePrefix = '' }: EsdbProjectionsOptions & { readonly namePrefix?: string },
 ): Projections => {
   const projections = new Map(
     definitions.map((definition) => [
       definition.name,
-      { target: { ...definition, query: addVersionHeader(definition) }, ...check(definition) },
+      { definition: { ...definition, source: addPrefixToSource(definition.source, namePrefix) }, ...check(definition) },
     ]),
   )
   if (projections.size !== definitions.length) {
     throw new Error('Two projections have the same name')
   }
   const names = [...projections.keys()]
-  const admin = createProjectionAdminClient(connection, retryDeploymentForMs)
-  const statusAdmin = createProjectionAdminClient(connection, retryStatusForMs)
+  const admin = createProjectionAdminClient(connection, retryDeploymentForMs, namePrefix)
+  const statusAdmin = createProjectionAdminClient(connection, retryStatusForMs, namePrefix)
   const categoryReader = createCategoryReader(connection, retryStatusForMs)
   const deployments = createDeploymentCache(statusAdmin, names)
 
@@ -65,11 +64,11 @@ export const createEsdbProjections = (
   }
 
   const getStatus = async (name: string): Promise<ProjectionStatus> => {
-    const { category, types, target } = requireProjection(name)
+    const { category, types, definition } = requireProjection(name)
     // An event is first linked into its category stream and then processed by the projection. Query the stages in that order, so that an
     // event that advances between two queries is not missed.
-    const unlinkedCount = await categoryReader.countUnlinked(category)
-    const lastEntry = await categoryReader.lastEntry(category, types)
+    const unlinkedCount = await categoryReader.countUnlinked(namePrefix + category)
+    const lastEntry = await categoryReader.lastEntry(namePrefix + category, types)
     const [{ lastHandledEntry, ...state }, deployment, inputProblem] = await Promise.all([
       fetchProjectionState(statusAdmin, name),
       deployments.find(name),
@@ -84,7 +83,7 @@ export const createEsdbProjections = (
       head: BigInt(Math.max(lastHandledEntry, lastEntry) + unlinkedCount),
       caughtUp: lastHandledEntry >= lastEntry && unlinkedCount === 0,
       epoch: deployment?.epochCount ?? 0,
-      version: deployment?.version ?? target.version,
+      version: deployment?.version ?? definition.version,
     }
   }
 
@@ -94,9 +93,12 @@ export const createEsdbProjections = (
     await withRetry(connection, retryDeploymentForMs, () => admin[command](name), isRetryable)
   }
 
+  const findTarget = async (name: string): Promise<DeploymentTarget> =>
+    chooseDeploymentTarget(await admin.records(name), requireProjection(name).definition)
+
   const deployAll = async (): Promise<void> => {
-    for (const [name, { target }] of projections) {
-      await deployProjection(admin, connection, name, target, logger)
+    for (const name of names) {
+      await deployProjection(admin, connection, name, await findTarget(name), logger)
     }
   }
 
@@ -130,12 +132,12 @@ export const createEsdbProjections = (
     await resume(name)
   }
 
-  const readCurrentEpoch: Projections['readEmitted'] = (stream, options) => readEmitted(reader, deployments.getEpoch, stream, options)
+  const readCurrentEpoch: Projections['readEmitted'] = (stream, options) => readEmitted(store, deployments.getEpoch, stream, options)
   return {
     start: async () => {
       try {
         await ensureCategoryProjectionRunning(admin, connection)
-        const steps = await Promise.all([...projections].map(([name, { target }]) => findNextDeploymentStep(admin, name, target)))
+        const steps = await Promise.all(names.map(async (name) => findNextDeploymentStep(admin, name, await findTarget(name))))
         if (steps.some((step) => step !== 'leave')) {
           await withDeploymentLease(store, deployAll)
         }

@@ -32,6 +32,16 @@ export interface DeploymentTarget {
 }
 
 /**
+ * Chooses what to deploy. If the deployed version has the same output, its number is kept. A new number would reset the projection, and
+ * direct subscribers would receive every entry again.
+ */
+export const chooseDeploymentTarget = (records: readonly ProjectionRecord[], definition: ProjectionDefinition): DeploymentTarget => {
+  const deployedVersion = parseProjectionVersion(getRecordsSinceCreation(records).at(-1)?.query ?? '')
+  const version = definition.equivalentVersions?.includes(deployedVersion) ? deployedVersion : definition.version
+  return { query: addVersionHeader({ ...definition, version }), version, emits: definition.emits }
+}
+
+/**
  * Plans the next deployment step using only the definitions stored on the server. If one instance crashes between two steps, another
  * instance can therefore continue.
  *

@@ -1,6 +1,5 @@
 import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
-import type { Json, RecordedEvent } from '#store'
-import type { EsdbReader } from '../read.js'
+import type { EventLog, Json, RecordedEvent } from '#store'
 
 /**
  * Reads a projection's output stream, and skips the entries that were emitted before the projection's last reset. The server tags each
@@ -12,7 +11,7 @@ import type { EsdbReader } from '../read.js'
  * @param getEpoch Returns a projection's current epoch, or undefined if the ID does not belong to one of the ledger's projections.
  */
 export async function* readEmitted(
-  reader: EsdbReader,
+  log: EventLog,
   getEpoch: (projectionId: number) => Promise<number | undefined>,
   stream: string,
   { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER }: ReadEmittedOptions = {},
@@ -23,7 +22,7 @@ export async function* readEmitted(
   while (remaining > 0) {
     const requestedCount = remaining
     let receivedCount = 0
-    for await (const event of reader.stream(stream, { direction, from: nextRevision, limit: requestedCount })) {
+    for await (const event of log.readStream(stream, { direction, from: nextRevision, limit: requestedCount })) {
       receivedCount += 1
       nextRevision = event.revision + (direction === 'forwards' ? 1 : -1)
       const marker = parseEpochMarker(event.metadata['$v'])

@@ -1,4 +1,12 @@
-import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
+import {
+  chunkForAppend,
+  getStreamPrefix,
+  type EventToAppend,
+  type JsonObject,
+  type RecordedEvent,
+  type RewriteSummary,
+  type EventReplacement,
+} from '#store'
 
 /**
  * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
@@ -76,9 +84,6 @@ const isStreamMove = (value: unknown): boolean =>
 export const isRewriteChunk = ({ data: { rewritingId, events, streams = [], moved = [] } }: RecordedEvent): boolean =>
   isString(rewritingId) && isListOf(events, isReplacement) && isListOf(streams, isString) && isListOf(moved, isStreamMove)
 
-/** Returns the category prefix of a stream name, such as `room-` for `room-demo`. */
-const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
-
 const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
 /**
@@ -121,9 +126,9 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       .filter(isNonEmpty)
     setSegments(to, [...moved, ...getSegments(to).map((segment) => ({ ...segment, shift: segment.shift + end }))])
     setSegments(from, remaining)
-    const category = getCategoryPrefix(to)
+    const category = getStreamPrefix(to)
     for (const { stream } of moved) {
-      serverCategories.set(category, (serverCategories.get(category) ?? new Set<string>()).add(getCategoryPrefix(stream)))
+      serverCategories.set(category, (serverCategories.get(category) ?? new Set<string>()).add(getStreamPrefix(stream)))
     }
   }
 
@@ -140,6 +145,8 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
 
     /** Returns true if the stream contains rewritten events, or if its events were moved to another stream. */
     isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
+
+    isReplaced: (position: bigint): boolean => replacementsByPosition.has(position),
 
     /** Returns true if the event is still the latest version, which means that it has not been rewritten since it was read. */
     isCurrent: ({ position, metadata }: RecordedEvent): boolean =>

@@ -4,6 +4,7 @@ import { KeyedMutex } from '#async'
 import {
   createNonRoomEvent,
   StoreUnavailableError,
+  UnreadableLedgerError,
   type EventStore,
   type ExpectedRevision,
   type FollowOptions,
@@ -15,7 +16,12 @@ import {
 import { createRewriteOverlay, isRewriteChunk, splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
 
 /** The server stream that stores the replacement events. It is hidden from readers of the log. */
-const overlayStream = 'rewrittenEvents'
+export const overlayStream = 'rewrittenEvents'
+
+const createLostRewritesError = (): UnreadableLedgerError =>
+  new UnreadableLedgerError(
+    `A scavenge removed events of the stream ${overlayStream}, which was limited, truncated, or deleted. Without them, erased data would be served again. Restore a backup of the server from before the scavenge`,
+  )
 
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
@@ -49,6 +55,9 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
   const syncRewrites = (): Promise<bigint> =>
     mutex.runExclusive('sync', async () => {
       for await (const event of store.readStream(overlayStream, { from: overlayRevision + 1 })) {
+        if (event.revision > overlayRevision + 1) {
+          throw createLostRewritesError()
+        }
         if (isRewriteChunk(event)) {
           overlay.addChunk(event)
         } else {
@@ -193,6 +202,10 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
   }
 
   await syncRewrites()
+  const restriction = hasRewrites() ? undefined : (await store.inspectStream?.(overlayStream))?.restriction
+  if (restriction && ['hard-deleted', 'soft-deleted', 'truncated'].includes(restriction) && (await store.lastScavenge?.())) {
+    throw createLostRewritesError()
+  }
   const rewritableStore: EventStore = {
     ...store,
     append,
@@ -207,7 +220,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     rewrite,
     syncRewrites,
   }
-  return { store: rewritableStore, rewritten: { upTo: () => overlayPosition, isIn: overlay.isRewritten } }
+  return { store: rewritableStore, rewritten: { upTo: () => overlayPosition, isIn: overlay.isRewritten, isAt: overlay.isReplaced } }
 }
 
 const finiteOrUndefined = (value: number): number | undefined => (value < Infinity ? value : undefined)

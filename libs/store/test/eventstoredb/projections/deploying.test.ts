@@ -53,6 +53,21 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     expect(await instance!.projections.status()).toMatchObject([{ status: 'Running', epoch: 1 }])
   })
 
+  it('emits nothing again for a new version with the same output, even if the older release starts afterward', async () => {
+    const counter = createCountingProjection()
+    const before = await workbench.startInstance(counter.definition)
+    await appendCountedEvents(before, counter, 'a', 2)
+    await expect.poll(() => readEmittedCounts(before, counter.stream('a')), pollOptions).toEqual([1, 2])
+    const entries = await readEmittedEntries(before, counter.stream('a'))
+    const after = await workbench.startInstance({ ...counter.define(2, 'second'), equivalentVersions: [1] })
+    await appendCountedEvents(after, counter, 'a', 1)
+    await expect
+      .poll(() => readEmittedEntries(after, counter.stream('a')), pollOptions)
+      .toMatchObject([...entries, { data: { by: 'second' } }])
+    const restarted = await workbench.startInstance(counter.definition)
+    expect(await restarted.projections.status()).toMatchObject([{ epoch: 1 }])
+  })
+
   it("keeps the projection's state and output when its source code changes but its version does not", async () => {
     const counter = createCountingProjection()
     const before = await workbench.startInstance(counter.definition)
