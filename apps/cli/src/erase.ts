@@ -3,16 +3,18 @@ import { createConsumerStore, createFeed } from '#feed'
 import {
   containsAccount,
   createAccountErasureService,
-  describeKeptMentions,
+  describeUnerasedData,
   isRefusal,
   type AccountErasureService,
   type ErasurePreview,
+  type ErasureRequest,
   type MentionPolicy,
   type RecordedErasure,
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
 import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
 import { logger } from './logger.js'
+import { createProgressReporter } from './progress.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
@@ -76,7 +78,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     const results = await eraseEach(erasures, accounts, options)
     const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
     const outputs = results.map((result) =>
-      'error' in result ? result : { ...result, remaining: [...steps, ...describeKeptMentions(result.mentions)] },
+      'error' in result ? result : { ...result, remaining: [...steps, ...describeUnerasedData(result)] },
     )
     return options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
   } finally {
@@ -101,6 +103,31 @@ const listAccounts = async (account: string | undefined, { file, reason, dryRun 
   return accounts
 }
 
+const progressIntervalMs = 500
+
+/** Shows progress only if the erasure takes longer than one interval. */
+const eraseWithProgress = async (erasures: AccountErasureService, request: ErasureRequest): ReturnType<AccountErasureService['erase']> => {
+  const registered = Promise.withResolvers<RecordedErasure>()
+  const result = erasures.erase(request, registered.resolve)
+  const erasure = await Promise.race([registered.promise, result])
+  if (isRefusal(erasure)) {
+    return erasure
+  }
+  return createProgressReporter(process.stderr)('Erasing', erasure.events, async (advance) => {
+    let shown = 0
+    const show = (done: number): void => {
+      advance(done - shown)
+      shown = done
+    }
+    using _timer = setInterval(() => show(erasures.getProgress(erasure).done ?? shown), progressIntervalMs)
+    await result
+    if (shown > 0) {
+      show(erasure.events)
+    }
+    return result
+  })
+}
+
 /** Returns one result per account. An account that cannot be erased does not stop the others. */
 const eraseEach = async (
   erasures: AccountErasureService,
@@ -110,7 +137,7 @@ const eraseEach = async (
   const results: EraseResult[] = []
   for (const { account } of accounts) {
     const request = { account, reason, mentions, by: { kind: 'apiKey', id: 'room-ledger erase' } } as const
-    const result = dryRun ? await erasures.preview(request) : await erasures.erase(request)
+    const result = dryRun ? await erasures.preview(request) : await eraseWithProgress(erasures, request)
     results.push(isRefusal(result) ? { error: explainRejection(result) } : result)
   }
   // Wait for compaction even if every request was rejected. A rejected request may still have resumed an erasure that was interrupted
@@ -139,7 +166,16 @@ const printResults = (results: readonly EraseResult[], accounts: readonly Accoun
   return failures.length > 0 ? 1 : 0
 }
 
-const explainRejection = ({ refused, roomIds }: { readonly refused: string; readonly roomIds?: readonly string[] }): string => {
+interface Rejection {
+  readonly refused: string
+  readonly roomIds?: readonly string[]
+  readonly holdIds?: readonly string[]
+}
+
+const explainRejection = ({ refused, roomIds, holdIds }: Rejection): string => {
+  if (holdIds) {
+    return `The erasure would change events that are under a legal hold: ${holdIds.join(', ')}. Run the command again after the release.`
+  }
   if (roomIds) {
     return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
   }

@@ -32,6 +32,7 @@ it('erases an account from all data files while the service is stopped, and prin
     rooms: 1,
     events: 1,
     mentions: { total: 0, kept: 0, items: [] },
+    similarAccounts: [],
     remaining: [expect.stringContaining('Backups'), expect.stringContaining('have the file open')],
   })
   expect(await run('erase', 'xyzzy', '--reason', 'xyzzy asked')).toMatchObject({ code: 1, stderr: expect.stringContaining('--reason') })

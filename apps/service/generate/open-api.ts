@@ -121,6 +121,7 @@ const problem: JsonSchema = {
     expiredBefore: expiredBeforeSchema,
     errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
+    holdIds: { type: 'array', items: text, description: 'The legal holds that prevent an erasure.' },
     operationId: { ...text, description: 'Present if the command was recorded as an operation before it was rejected.' },
   },
 }

@@ -181,7 +181,12 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
     textExamples: { 'text/html': '<!doctype html><html lang="en">…</html>' },
   },
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
-  eraseAccount: { responses: { 200: [], 202: [] }, problems: ['account-in-use', 'not-caught-up'] },
+  eraseAccount: {
+    responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
+    problems: ['account-in-use', 'legal-hold', 'not-caught-up'],
+  },
+  placeLegalHold: { responses: { 201: [] }, problems: ['erasure-running'] },
+  releaseLegalHold: notFound,
   getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },
   listVendorRooms: { problems: vendorReadProblems },

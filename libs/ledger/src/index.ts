@@ -24,16 +24,21 @@ export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encod
 export { mentionPolicies, type Mention, type MentionPolicy } from './erasure/eraser.js'
 export { getParameterKind } from './erasure/rules/event-fields.js'
 export { containsAccount } from './erasure/rules/replace-word.js'
-export { describeKeptMentions, planErasure, type MentionCounts } from './erasure/erasure-plan.js'
+export { describeUnerasedData, ErasurePlanner, type MentionCounts } from './erasure/erasure-plan.js'
 export {
   createAccountErasureService,
   type ErasurePreview,
+  type ErasureProgress,
   type ErasureCounts,
   type ErasureRequest,
   type AccountErasureService,
   type RecordedErasure,
 } from './erasure/erasures.js'
-export { findExpiredLivesAndCallbacks, getRetentionCutoff } from './erasure/expired-data.js'
+export { getRetentionCutoff } from './erasure/expired-data.js'
+export { createLocalTaskRunner, type LogTaskRunner } from './erasure/log-tasks.js'
+export { previewRetention, type RetentionPreview } from './erasure/retention-preview.js'
+export { readLegalHolds, type LegalHold } from './legal-holds/hold-records.js'
+export { LegalHoldService } from './legal-holds/legal-holds.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'

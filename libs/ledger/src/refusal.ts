@@ -23,6 +23,11 @@ interface Refusals {
   'reason-names-account': object
   /** The account is the one that this service uses to call the vendor. */
   'admin-account': object
+  /** An erasure would change events that these legal holds cover. */
+  'legal-hold': { readonly holdIds: readonly string[] }
+  /** A legal hold would cover events that this erasure is changing. */
+  'erasure-running': { readonly erasureId: string }
+  'unknown-hold': { readonly holdId: string }
   'unknown-erasure': { readonly erasureId: string }
   /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }

@@ -11,11 +11,17 @@ export const accessEventType = 'AuditAccessed'
 
 /** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'
+/** The record of legal holds and their releases. */
+export const legalHoldsStream = 'legalHolds'
 /** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */
 export const callbackStreams = [roomStreamPrefix, onAirStreamPrefix, quarantinePrefix, allowlistedCallbackStreamPrefix] as const
+
+/** Returns true for a stream of kept or quarantined callbacks. */
+export const isStoredCallbackStream = (stream: string): boolean =>
+  stream.startsWith(quarantinePrefix) || stream.startsWith(allowlistedCallbackStreamPrefix)
 
 /** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
 export const merkleTreeStreams = [
@@ -26,6 +32,7 @@ export const merkleTreeStreams = [
   accessLogStream,
   erasuresStream,
   restoresStream,
+  legalHoldsStream,
   expiredRoomStreamPrefix,
 ] as const
 

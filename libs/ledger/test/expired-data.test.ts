@@ -15,11 +15,7 @@ it("expires the seat events of a room whose stream contains only another program
     await store.append(`onAir-${roomId}`, [{ id: randomUUID(), type: 'SeatsChanged', data: { roomId, seats: [] }, metadata }], 'any')
   }
 
-  const expired = await readExpiredCallbacks(store, '2021-01-01T00:00:00.000Z', {
-    after: -1n,
-    limit: 9,
-    signal: new AbortController().signal,
-  })
+  const expired = await Array.fromAsync(readExpiredCallbacks(store, '2021-01-01T00:00:00.000Z'))
 
   expect(expired.map(({ stream }) => stream)).toEqual(['onAir-unknown'])
 })

@@ -211,13 +211,22 @@ export interface EventStore extends EventLog {
   ) => Promise<AppendResult>
 
   /**
-   * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. Each
-   * stream changes atomically. The last event in the log cannot be rewritten. Absent if the store cannot change events.
+   * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. The
+   * change is atomic, and can block other work, so pass few events.
    *
-   * @returns false if another process rewrote one of the events after it was read. Nothing is changed in that case.
-   * @throws StoreUnavailableError in which case any number of the streams may have been rewritten
+   * The last event in the log cannot be rewritten. Absent if the store cannot change events.
+   *
+   * @returns false if another process rewrote one of the events after it was read, or if a stream that would move has received
+   * a newer event. Nothing is changed in that case.
+   * @throws StoreUnavailableError in which case the events may or may not have been rewritten
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
+
+  /**
+   * Delays appends to a stream until the result is disposed. In the meantime, `rewrite` can move the stream in several calls, oldest events
+   * first. Absent if other processes may write to the store.
+   */
+  readonly lockStream?: (stream: string) => Disposable
 
   /**
    * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.

@@ -86,6 +86,7 @@ describe('erasing an account', () => {
     const dryRun = await erase({ account: ann, reason: 'asked for' }, '?dryRun=true').expect(200)
     expect(dryRun.body).toEqual({
       rooms: 4,
+      similarAccounts: [],
       events: expect.any(Number),
       mentions: { total: 0, kept: 0, items: [] },
       remaining: expect.arrayContaining([expect.stringContaining('Backups')]),

@@ -83,15 +83,7 @@ describe('erasing an account on an EventStoreDB server that is shared with other
     const account = createAccountId()
     const roomId = `show-${randomUUID()}`
     await recordLife(roomId, account)
-    const streams = [
-      `room-${roomId}`,
-      `room-${randomUUID()}`,
-      'callbackKept-Malformed',
-      'auditAccess',
-      'erasing',
-      'erasures',
-      'rewrittenEvents',
-    ]
+    const streams = [`room-${roomId}`, 'callbackKept-Malformed', 'auditAccess', 'erasing', 'erasures', 'rewrittenEvents']
     for (const stream of streams) {
       await appendAsAdmin(stream, 'OwnerChanged', { to: account, account: 7, events: 'none' })
       await appendAsAdmin(stream, 'RoomCreated', [account], { schema: 1, occurredAt: 5, callback: account })

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { findExpiredLivesAndCallbacks, getRetentionCutoff } from '#ledger'
+import { getRetentionCutoff, previewRetention, type RetentionPreview } from '#ledger'
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { logger } from '../logger.js'
@@ -9,9 +9,19 @@ import { createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFi
 /** The time limit for finding expired data. The search reads every stored callback, so it can be slow on a large ledger. */
 const searchTimeoutMs = 10_000
 
+const describeNextRun = ({ rooms, lives, callbacks }: RetentionPreview, emptiesAll: boolean, atLeast: string): string | undefined => {
+  const events = rooms.events + (emptiesAll ? lives.events + callbacks : 0)
+  const otherData = emptiesAll
+    ? `, ${formatCount(lives.count, 'broadcast')} with a room ID that is still in use, and ${formatCount(callbacks, 'stored callback')}`
+    : ''
+  return events === 0
+    ? undefined
+    : `the next run will permanently empty ${atLeast}${formatCount(events, 'event')}: ${formatCount(rooms.count, 'room')}${otherData}`
+}
+
 /**
- * Reports data that is past the retention period but is not removed under the default `RETENTION_SCOPE`. This check is read-only, so it is
- * safe while the service is running.
+ * Reports how much the next retention run will empty, and the old data that it will leave. This check is read-only, so it is safe while the
+ * service is running.
  */
 export const checkRetention = async ({
   eventStore,
@@ -24,9 +34,6 @@ export const checkRetention = async ({
       : []
   }
   const period = formatCount(retentionDays, 'day')
-  if (retentionScope === 'all') {
-    return [createOkFinding('retention', `broadcasts and stored callbacks are emptied after ${period}`)]
-  }
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path)) {
     return []
   }
@@ -34,21 +41,29 @@ export const checkRetention = async ({
     const log = await openEventLog(eventStore, logger)
     const timeout = AbortSignal.timeout(searchTimeoutMs)
     const cutoff = getRetentionCutoff(new Date().toISOString(), retentionDays)
-    const { livesByStream, callbacks } = await findExpiredLivesAndCallbacks(log, cutoff, timeout).finally(() => log.close())
-    const lives = livesByStream.values().reduce((total, count) => total + count, 0)
-    if (lives + callbacks === 0) {
-      return timeout.aborted
-        ? [createSkippedFinding('retention', 'the log is too long to search. RETENTION_SCOPE=all also empties old data of rooms in use')]
-        : [createOkFinding('retention', `no broadcast or stored callback outlives the retention period of ${period}`)]
-    }
+    const preview = await previewRetention(log, cutoff, timeout).finally(() => log.close())
+    const { lives, callbacks, heldRooms } = preview
     const atLeast = timeout.aborted ? 'at least ' : ''
-    const oldData = `${atLeast}${formatCount(lives, 'broadcast')} (with a room ID that is still in use) and ${formatCount(callbacks, 'stored callback')}`
-    return [
-      createNoteFinding(
-        'retention',
-        `${oldData} are older than ${period} but still have their content. To delete it, set RETENTION_SCOPE=all`,
-      ),
-    ]
+    const nextRun = describeNextRun(preview, retentionScope === 'all', atLeast)
+    const notes = nextRun === undefined ? [] : [nextRun]
+    if (retentionScope !== 'all' && lives.count + callbacks > 0) {
+      const oldData = `${atLeast}${formatCount(lives.count, 'broadcast')} (with a room ID that is still in use) and ${formatCount(callbacks, 'stored callback')}`
+      notes.push(`${oldData} are older than ${period} but still have their content. To delete it, set RETENTION_SCOPE=all`)
+    }
+    if (heldRooms > 0) {
+      notes.push(`legal holds keep the old data of ${atLeast}${formatCount(heldRooms, 'room')}`)
+    }
+    if (notes.length > 0) {
+      return notes.map((note) => createNoteFinding('retention', note))
+    }
+    return timeout.aborted
+      ? [createSkippedFinding('retention', 'the log is too long to count what the next run will empty')]
+      : [
+          createOkFinding(
+            'retention',
+            `no broadcast or stored callback outlives the retention period of ${period}, so the next run will empty 0 events`,
+          ),
+        ]
   } catch (error) {
     return [createSkippedFinding('retention', `not checked, because the store could not be read: ${(error as Error).message}`)]
   }

@@ -1,9 +1,11 @@
 import type { SandboxRoom } from './room.js'
 
-/** Returns true if the room's ID or one of its account fields is exactly this account. */
+/** Returns true if the room's ID or one of its account fields is exactly this account or its streaming bot. */
 export function referencesAccount(room: SandboxRoom, account: string): boolean {
   const occupants = [...room.members, ...room.seats].map((occupant) => occupant.account)
-  return [room.roomId, room.owner, room.destroyed?.operator, ...room.admins, ...room.bots, ...occupants].includes(account)
+  return [room.roomId, room.owner, room.destroyed?.operator, ...room.admins, ...room.bots, ...occupants].some(
+    (name) => name === account || name === `live_obs_${account}`,
+  )
 }
 
 /**

@@ -26,15 +26,18 @@ const consolePageRoutes = [
   '/v1/audit/restores',
   '/v1/callbacks/missing',
   '/v1/drift',
+  '/v1/erasures',
+  '/v1/erasures/:erasureId',
   '/v1/keys',
+  '/v1/legal-holds',
   '/v1/projections',
   '/v1/quarantine',
 ]
 
-/** Writes an access log entry for every request that requires the `audit:read` or `admin` scope. Called by the route guard. */
+/** Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope. Called by the route guard. */
 @Injectable()
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
-  readonly scopes: readonly Scope[] = ['audit:read', 'admin']
+  readonly scopes: readonly Scope[] = ['audit:read', 'audit:hold', 'admin']
   private readonly rejectedAttempts: FailedAuthLimiter
 
   constructor(

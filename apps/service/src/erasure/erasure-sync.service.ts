@@ -103,6 +103,13 @@ export class ErasureSync {
     this.pollTask.start()
   }
 
+  /** Waits until every other instance has either polled, or will poll before it responds to a request. */
+  async waitForOtherInstances(): Promise<void> {
+    if (this.isEnabled) {
+      await delay(pollValidForMs)
+    }
+  }
+
   /** Stops polling. It does not wait for a poll in flight, because the store may be unavailable. */
   stop(): void {
     void this.pollTask.stop()

@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common'
+import { ErasurePlanner } from '#ledger'
 import { CallbacksModule } from '../callbacks/callbacks.module.js'
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { FeedModule } from '../feed/feed.module.js'
@@ -8,13 +9,14 @@ import { ErasureSync } from './erasure-sync.service.js'
 import { erasureProviders } from './erasure.providers.js'
 import { ErasureService } from './erasure.service.js'
 import { ErasuresController } from './erasures.controller.js'
+import { LegalHoldsController } from './legal-holds.controller.js'
 import { RETENTION } from './tokens.js'
 
-/** Erases personal data on request or after the retention period, without invalidating audit proofs. */
+/** Erases personal data on request or after the retention period, unless a legal hold covers it, and without invalidating audit proofs. */
 @Module({
   imports: [CallbacksModule, FeedModule, DeliveriesModule],
-  controllers: [ErasuresController],
+  controllers: [ErasuresController, LegalHoldsController],
   providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedIdentifierDetector],
-  exports: [RETENTION, ErasureService, ErasureSync, ErasedIdentifierDetector],
+  exports: [RETENTION, ErasurePlanner, ErasureService, ErasureSync, ErasedIdentifierDetector],
 })
 export class ErasureModule {}

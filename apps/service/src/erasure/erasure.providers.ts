@@ -1,7 +1,17 @@
 import type { Provider } from '@nestjs/common'
+import type { AuditLog } from '#audit'
 import type { Feed } from '#feed'
 import type { RoomIndex } from '#index'
-import { createAccountErasureService, createRetentionService, type CallbackReceiver } from '#ledger'
+import {
+  createAccountErasureService,
+  createRetentionService,
+  ErasurePlanner,
+  LegalHoldService,
+  type AccountErasureService,
+  type CallbackReceiver,
+  type LogTaskRunner,
+  type RetentionService,
+} from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
@@ -11,7 +21,7 @@ import { FEED } from '../feed/tokens.js'
 import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
-import { EVENT_STORE, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, LOG_TASK_RUNNER, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
 import { ErasureSync } from './erasure-sync.service.js'
 import { ERASURES, RETENTION } from './tokens.js'
 
@@ -21,6 +31,7 @@ export const erasureProviders: Provider[] = [
     inject: [
       SETTINGS,
       EVENT_STORE,
+      LOG_TASK_RUNNER,
       FEED,
       ErasureSync,
       ReceivedCallbackLog,
@@ -34,6 +45,7 @@ export const erasureProviders: Provider[] = [
     useFactory: (
       settings: Settings,
       store: EventStore,
+      runLogTask: LogTaskRunner,
       feed: Feed,
       erasureSync: ErasureSync,
       receivedCallbacks: ReceivedCallbackLog,
@@ -47,6 +59,7 @@ export const erasureProviders: Provider[] = [
       createAccountErasureService({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        runLogTask,
         adminAccount: settings.live.adminAccount,
         loadCursorEncoder: feed.getCursorEncoder,
         derivedFiles: erasureSync.readModelsToRewrite,
@@ -63,10 +76,12 @@ export const erasureProviders: Provider[] = [
   },
   {
     provide: RETENTION,
-    inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, ErasureSync, ReceivedCallbackLog, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, ReceivedCallbackLog, Clock, LOGGER],
     useFactory: (
       settings: Settings,
       store: EventStore,
+      runLogTask: LogTaskRunner,
+      auditLog: AuditLog,
       roomIndex: RoomIndex,
       erasureSync: ErasureSync,
       receivedCallbacks: ReceivedCallbackLog,
@@ -79,10 +94,24 @@ export const erasureProviders: Provider[] = [
         days: settings.retentionDays,
         scope: settings.retentionScope,
         roomIndex,
+        runLogTask,
+        readOldEvents: auditLog.readEvents,
+        waitForOtherInstances: () => erasureSync.waitForOtherInstances(),
         derivedFiles: erasureSync.readModelsToRewrite,
         onRewritten: () => receivedCallbacks.forgetRooms(),
         logger: logger.child({ context: 'retention' }),
       }),
+  },
+  {
+    provide: ErasurePlanner,
+    inject: [EVENT_STORE, LOG_TASK_RUNNER],
+    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store, runLogTask }),
+  },
+  {
+    provide: LegalHoldService,
+    inject: [SETTINGS, EVENT_STORE, ERASURES, RETENTION, Clock],
+    useFactory: (settings: Settings, store: EventStore, erasures: AccountErasureService, retention: RetentionService, clock: Clock) =>
+      new LegalHoldService({ store, stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now }, erasures, retention }),
   },
 ]
 

@@ -1,6 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { listManualErasureSteps } from '#feed/deliveries'
-import { describeKeptMentions, type AccountErasureService, type RecordedErasure, type RetentionService } from '#ledger'
+import {
+  describeUnerasedData,
+  type AccountErasureService,
+  type ErasureProgress,
+  type RecordedErasure,
+  type RetentionService,
+} from '#ledger'
 import { describeInboxRemainder, Inbox } from '#ledger/inbox'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
@@ -32,11 +38,11 @@ export class ErasureService {
   }
 
   /** Returns all erasures, oldest first, each with the manual steps that remain. */
-  async list(): Promise<(RecordedErasure & { remaining: readonly string[] })[]> {
+  async list(): Promise<(RecordedErasure & { progress?: ErasureProgress; remaining: readonly string[] })[]> {
     const remaining = await this.remainingSteps()
-    return (await this.erasures.list()).map((erasure) => ({
+    return (await this.erasures.listWithProgress()).map((erasure) => ({
       ...erasure,
-      remaining: [...remaining, ...describeKeptMentions(erasure.mentions)],
+      remaining: [...remaining, ...describeUnerasedData(erasure)],
     }))
   }
 

@@ -1,8 +1,8 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common'
 import { CommandBus } from '@nestjs/cqrs'
-import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { ApiHeader, ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { CurrentRequester, RequireScopes, type Requester } from '#platform'
+import { CurrentRequester, parsePreferHeader, RequireAnyScope, RequireScopes, type Requester } from '#platform'
 import { paginate, InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { EraseAccountCommand, type ErasureResult } from './commands/erase-account.handler.js'
@@ -10,7 +10,6 @@ import { EraseAccountDto, EraseAccountOptionsDto } from './dto/erase-account.dto
 import { ErasureService } from './erasure.service.js'
 
 @ApiTags('operating')
-@RequireScopes('admin')
 @Controller('v1/erasures')
 export class ErasuresController {
   constructor(
@@ -20,6 +19,13 @@ export class ErasuresController {
 
   @Post()
   @HttpCode(202)
+  @RequireScopes('admin')
+  @ApiHeader({
+    name: 'Prefer',
+    required: false,
+    description:
+      '`respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`.',
+  })
   @ApiOperation({
     summary: 'Erase an account',
     description:
@@ -31,15 +37,24 @@ export class ErasuresController {
     @CurrentRequester() requester: Requester,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ErasureResult> {
-    const command = new EraseAccountCommand({ account, reason, mentions, by: requester }, dryRun)
+    // On a large ledger, an erasure takes longer than a connection may otherwise be idle. Node restores the timeout after the response.
+    reply.request.raw.setTimeout(0)
+    const isAsync = parsePreferHeader(reply.request.headers['prefer'] as string | undefined).has('respond-async')
+    const command = new EraseAccountCommand({ account, reason, mentions, by: requester }, dryRun, isAsync)
     const result = unwrapOrThrow(await this.commandBus.execute(command))
     if (dryRun) {
       void reply.status(200)
+      return result
+    }
+    void reply.header('Location', `/v1/erasures/${result.erasureId}`)
+    if (isAsync) {
+      void reply.header('Preference-Applied', 'respond-async')
     }
     return result
   }
 
   @Get()
+  @RequireAnyScope('admin', 'audit:read')
   @ApiOperation({
     summary: 'List erasures, newest first',
     description: 'Each item says when and why an account was erased, and who requested it. It never names the erased account.',
@@ -50,6 +65,7 @@ export class ErasuresController {
   }
 
   @Get(':erasureId')
+  @RequireAnyScope('admin', 'audit:read')
   @ApiOperation({ summary: 'Get an erasure and its remaining steps' })
   async getErasure(@Param('erasureId') erasureId: string) {
     const erasures = await this.erasureService.list()

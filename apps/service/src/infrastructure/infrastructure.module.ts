@@ -13,6 +13,7 @@ import {
   API_KEYS,
   AUDIT_LOG,
   EVENT_STORE,
+  LOG_TASK_RUNNER,
   PROJECTIONS,
   RESOURCES,
   ROOM_INDEX,
@@ -35,6 +36,7 @@ const sharedProviders: Provider[] = [
   { provide: EVENT_STORE, inject: [RESOURCES], useFactory: ({ store }: Resources) => store },
   { provide: ROOM_INDEX, inject: [RESOURCES], useFactory: ({ roomIndex }: Resources) => roomIndex },
   { provide: AUDIT_LOG, inject: [RESOURCES], useFactory: ({ auditLog }: Resources) => auditLog },
+  { provide: LOG_TASK_RUNNER, inject: [RESOURCES], useFactory: ({ runLogTask }: Resources) => runLogTask },
   { provide: SIGNING_KEY, inject: [RESOURCES], useFactory: ({ signingKey }: Resources) => signingKey },
   { provide: PROJECTIONS, inject: [RESOURCES], useFactory: ({ projections }: Resources) => projections },
   {

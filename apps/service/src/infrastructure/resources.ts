@@ -1,6 +1,7 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
+import type { LogTaskRunner } from '#ledger'
 import { addSettingNameToStoreError, openLedger, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
@@ -18,6 +19,7 @@ export interface Resources {
   readonly projections: Projections
   readonly roomIndex: RoomIndex
   readonly auditLog: AuditLog
+  readonly runLogTask: LogTaskRunner
   readonly signingKey: SigningKey
   /** Closes the readers first and the store last. */
   close(): Promise<void>
@@ -43,14 +45,14 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
       whileWaiting(),
     ])
     saveLastUsedPrefix(settings)
-    const { roomIndex, auditLog } = readSide
+    const { roomIndex, auditLog, runLogTask } = readSide
     const projections = openProjections(logger.child({ context: 'projections' }))
     const close = async (): Promise<void> => {
       await Promise.all([projections.stop(), roomIndex.stop(), auditLog.stop()])
       await readSide.stop()
       await store.close()
     }
-    return { store, projections, roomIndex, auditLog, signingKey, close }
+    return { store, projections, roomIndex, auditLog, runLogTask, signingKey, close }
   } catch (error) {
     await store.close()
     throw addSettingNameToStoreError(error)

@@ -25,6 +25,9 @@ export const ROOM_INDEX = Symbol('ROOM_INDEX')
 /** `AuditLog`: the Merkle tree over all recorded events. */
 export const AUDIT_LOG = Symbol('AUDIT_LOG')
 
+/** `LogTaskRunner`: runs searches of the log in the worker thread. */
+export const LOG_TASK_RUNNER = Symbol('LOG_TASK_RUNNER')
+
 /** `SigningKey`: signs checkpoints. */
 export const SIGNING_KEY = Symbol('SIGNING_KEY')
 

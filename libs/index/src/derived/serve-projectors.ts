@@ -8,10 +8,11 @@ import { getErrorMessage } from './error-message.js'
 export type ProjectorRequest =
   | { readonly name: string; readonly method: 'start' | 'stop' | 'rebuild' | 'compact' | 'rewrite'; readonly change?: RewriteSummary }
   | { readonly method: 'hurry' | 'close' }
+  | { readonly method: 'run'; readonly task: string; readonly input: unknown }
 
 export type ProjectorThreadMessage =
   /** The response to a request. The response with ID 0 reports whether the projectors were opened. */
-  | { readonly id: number; readonly error?: Pick<Error, 'name' | 'message' | 'stack'> }
+  | { readonly id: number; readonly result?: unknown; readonly error?: Pick<Error, 'name' | 'message' | 'stack'> }
   | { readonly name: string; readonly status: ProjectorStatus }
   /** An invalidation in the thread, which also applies to the main thread's caches. */
   | { readonly outdated: OutdatedStreams }
@@ -29,6 +30,8 @@ interface ProjectorHost {
   readonly projectors: Readonly<Record<string, Projector>>
   /** The store that the projectors read from. */
   readonly store: Pick<EventLog, 'invalidation' | 'wakeFollowers' | 'close'>
+  /** Runs other work that reads the store, and that would be too slow for the main thread. */
+  readonly runTask?: (task: string, input: unknown) => Promise<unknown>
 }
 
 const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> =>
@@ -39,22 +42,25 @@ const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> 
 /** The worker side of `startProjectorThread`. Opens the projectors and handles the requests that arrive on the port. */
 export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): void => {
   const send = (message: ProjectorThreadMessage): void => port.postMessage(message)
-  const respond = (id: number, result: Promise<unknown>) =>
-    result.then(
-      () => send({ id }),
+  const respond = (id: number, work: Promise<unknown>) =>
+    work.then(
+      (result) => send({ id, result }),
       (error: unknown) => send({ id, error: toCloneable(error) }),
     )
   let host: ProjectorHost
   const onStatusChange = (name: string): void => send({ name, status: host.projectors[name]!.status() })
-  const handleRequest = async (request: ProjectorRequest): Promise<void> => {
+  const handleRequest = async (request: ProjectorRequest): Promise<unknown> => {
     if ('name' in request) {
       return host.projectors[request.name]![request.method](request.change!)
+    }
+    if (request.method === 'run') {
+      return host.runTask!(request.task, request.input)
     }
     if (request.method === 'hurry') {
       return host.store.wakeFollowers?.()
     }
     await Promise.all(Object.values(host.projectors).map((projector) => projector.stop()))
-    await host.store.close()
+    return host.store.close()
   }
   const initialize = async (): Promise<void> => {
     host = await open({ write: (logLine) => send({ logLine }) }, onStatusChange)

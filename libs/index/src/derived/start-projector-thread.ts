@@ -48,20 +48,20 @@ const restoreError = ({ name, message, stack }: Pick<Error, 'name' | 'message' |
 export const startProjectorThread = async (spawn: () => ProjectorThread, logger: Logger, invalidation?: CacheInvalidation) => {
   const projectors = new Map<string, { status: ProjectorStatus; readonly progress: ReturnType<typeof createPositionTracker> }>()
   const started = new Set<string>()
-  const pending = new Map<number, PromiseWithResolvers<void>>()
+  const pending = new Map<number, PromiseWithResolvers<unknown>>()
   let lastRequestId = 0
   let thread: ProjectorThread
   let isOpen = false
   let isStopping = false
 
-  const waitForResponse = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
-  const sendRequest = async (request: ProjectorRequest): Promise<void> => {
+  const waitForResponse = (id: number): Promise<unknown> => pending.set(id, Promise.withResolvers()).get(id)!.promise
+  const sendRequest = async <Result = void>(request: ProjectorRequest): Promise<Result> => {
     if (!isOpen) {
       throw new Error('The read-model worker thread is restarting.')
     }
     lastRequestId += 1
     thread.port.postMessage({ ...request, id: lastRequestId })
-    return waitForResponse(lastRequestId)
+    return waitForResponse(lastRequestId) as Promise<Result>
   }
   // A failed wake-up request can be ignored, because the worker thread reads all new events when it restarts.
   const wakeProjectors = createThrottle(
@@ -81,11 +81,11 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
       projectors.set(name, { status, progress })
       return progress.set(status.position)
     }
-    const { id, error } = message
+    const { id, result, error } = message
     if (error) {
       pending.get(id)?.reject(restoreError(error))
     } else {
-      pending.get(id)?.resolve()
+      pending.get(id)?.resolve(result)
     }
     pending.delete(id)
   }
@@ -164,6 +164,8 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
         compact: () => sendRequest({ name, method: 'compact' }),
       }
     },
+    /** Runs one of the thread's tasks. The input and the result are cloned. */
+    runTask: (task: string, input: unknown): Promise<unknown> => sendRequest<unknown>({ method: 'run', task, input }),
     /** Closes the read-model databases cleanly and ends the thread. */
     stop: async (): Promise<void> => {
       isStopping = true

@@ -1,18 +1,20 @@
 import { isDeepStrictEqual } from 'node:util'
-import { forEachWithoutBlocking, mapWithoutBlocking } from '#async'
+import { mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
-import { merkleTreeStreams } from '../streams.js'
+import { allowlistedCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from './erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
 import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
 import { assignNewIds } from './rules/event-ids.js'
 import { clearForeignEvent, listStringsInForeignEvent } from './rules/foreign-event.js'
+import { isAccountOrItsBot, toBotAccount } from './rules/named-accounts.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
 import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
 import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
+import { toOutline } from './stream-pages.js'
 
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]
@@ -48,6 +50,20 @@ export interface EraserOptions {
    * field's entire text.
    */
   readonly onMention?: (mention: Mention) => void
+  /**
+   * The event IDs that other streams refer to. A host can have millions of kept callbacks, so only the new IDs of these are remembered.
+   * Default: all are remembered.
+   */
+  readonly referencedIds?: ReadonlySet<string>
+}
+
+/** What the eraser must know about a whole stream before it can erase one page of it. */
+interface StreamContext {
+  readonly soleOwnerEventIds: ReadonlySet<string>
+  /** The IDs of the credentials that made the requests in the stream. */
+  readonly credentialIds: ReadonlySet<unknown>
+  /** The IDs of a room's events, for each `occurredAt` that several events share. */
+  readonly simultaneousIds: ReadonlyMap<unknown, readonly string[]>
 }
 
 /** The fields of a callback body that hold the room name, cover URL, and notice. */
@@ -66,7 +82,12 @@ const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
  * @param newIds Receives a mapping from each replaced event ID to its new ID.
  */
 export const createEraser = (options: EraserOptions, newIds = new Map<string, string>()) => {
-  const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention } = options
+  const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention, referencedIds } = options
+  const isAccount = (value: string): boolean => isAccountOrItsBot(value, account)
+  const aliases = new Map([
+    [account, alias],
+    [toBotAccount(account), toBotAccount(alias)],
+  ])
   const replaceAccount = createWordReplacer(account, alias)
   const replaceInRoomId = (roomId: string): string => replaceAccount(roomId).text
   const isAlias = /^erased:\d+$/.test(account)
@@ -123,7 +144,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
    */
   const redactForeign = (event: RecordedEvent): RecordedEvent => {
     const roomId = getRoomIdOfStream(event.stream) ?? null
-    const matches = listStringsInForeignEvent(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)
+    const matches = listStringsInForeignEvent(event).filter((text) => isAccount(text) || handleMentions(text, 'data', roomId) !== text)
     const stream = renameStream(event.stream, handleRoomId)
     return matches.length === 0 && stream === event.stream ? event : { ...clearForeignEvent(event), stream }
   }
@@ -139,8 +160,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     const fields = listEventFields(event)
     const bodyValues = readCallbackValues(event)
     const namesAccount =
-      fields.some(({ kind, value }) => kind === 'account' && value === account) ||
-      bodyValues.some((value) => isAccountValue(value) && value.text === account)
+      fields.some(({ kind, value }) => kind === 'account' && isAccount(value)) ||
+      bodyValues.some((value) => isAccountValue(value) && isAccount(value.text))
     const roomId = getRoomIdOfStream(event.stream) ?? readRoomAndTime(bodyValues).roomId ?? null
     const isRemoved = (kind: FieldKind): boolean =>
       (kind === 'appearance' && isInSoleOwnerLife) || (namesAccount && (kind === 'appearance' || kind === 'free-text'))
@@ -148,7 +169,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     const redactField: FieldMapper = (value, kind, field) => {
       switch (kind) {
         case 'account':
-          return value === account ? alias : value
+          return aliases.get(value) ?? value
         case 'room':
           return handleRoomId(value)
         case 'stream':
@@ -193,46 +214,89 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return { before, after: { ...after, metadata: { ...metadata, erasure: createErasureMetadata(erasureId, before) } } }
   }
 
-  return {
-    /** Returns the ID that a room has after the erasure. The room's stream must have been passed to `eraseIn`. */
-    renameRoom,
-    /**
-     * Computes the replacements for one stream, in short time slices.
-     * @param events all events of the stream, in stream order
-     */
-    eraseIn: async (events: readonly RecordedEvent[]): Promise<readonly EventReplacement[]> => {
-      const stream = events[0]?.stream ?? ''
-      const isAccount = (owner: string): boolean => owner === account || owner === alias
-      const ownership = stream.startsWith(roomStreamPrefix) ? await analyzeOwnership(events, isAccount) : undefined
-      if (ownership?.hasOwnedRoom) {
-        namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(stream)!))
+  /** Reads a whole stream once. `roomOutline` has the events of a room's stream without their bodies, and is empty for other streams. */
+  const analyze = async (events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>) => {
+    const roomOutline: RecordedEvent[] = []
+    const credentialIds = new Set<unknown>()
+    const firstIdByTime = new Map<unknown, string>()
+    const simultaneousIds = new Map<unknown, string[]>()
+    for await (const event of events) {
+      credentialIds.add(getCredentialId(event))
+      if (event.stream.startsWith(roomStreamPrefix)) {
+        roomOutline.push(toOutline(event))
       }
-      const credentialIds = new Set(events.map(getCredentialId))
-      const redactedEvents = await mapWithoutBlocking(events, (event) =>
-        redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds),
-      )
-      const changedEvents = new Set<RecordedEvent>()
-      const changedIds = new Set<unknown>()
-      await forEachWithoutBlocking(events, (event, index) => {
-        if (redactedEvents[index] !== event) {
-          changedEvents.add(event)
-          changedIds.add(event.id)
-        }
-      })
-      // A replay event's ID is derived from the quarantined callback's ID. Replace both IDs, because either could be used to guess the
-      // account.
-      for (const event of events) {
-        if (event.type === 'CallbackReplayed' && event.foreign === undefined && changedIds.has(event.data['eventId'])) {
-          changedEvents.add(event)
-        }
+      const { occurredAt } = event.metadata
+      if (firstIdByTime.has(occurredAt)) {
+        const ids = simultaneousIds.get(occurredAt) ?? [firstIdByTime.get(occurredAt)!]
+        ids.push(event.id)
+        simultaneousIds.set(occurredAt, ids)
+      } else if (occurredAt !== undefined && getRoomIdOfStream(event.stream) !== undefined) {
+        firstIdByTime.set(occurredAt, event.id)
       }
+    }
+    const { hasOwnedRoom, soleOwnerEventIds } = await analyzeOwnership(
+      roomOutline,
+      (owner) => isAccount(owner) || isAccountOrItsBot(owner, alias),
+    )
+    if (hasOwnedRoom) {
+      namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(roomOutline[0]!.stream)!))
+    }
+    const context: StreamContext = { soleOwnerEventIds, credentialIds, simultaneousIds }
+    return { context, roomOutline }
+  }
+
+  /** Assigns new IDs to the changed events of one page. They keep their order among the simultaneous events of other pages. */
+  const assignIds = async (
+    events: readonly RecordedEvent[],
+    changed: ReadonlySet<RecordedEvent>,
+    context: StreamContext,
+  ): Promise<void> => {
+    const pageIds = new Set(events.map(({ id }) => id))
+    const listOtherIds = (occurredAt: unknown): readonly string[] =>
+      (context.simultaneousIds.get(occurredAt) ?? []).filter((id) => !pageIds.has(id)).map((id) => newIds.get(id) ?? id)
+    for (const [oldId, newId] of await assignNewIds(events, changed, listOtherIds)) {
       // Never change a replacement ID once it has been assigned, because other streams may already refer to it.
-      await forEachWithoutBlocking(await assignNewIds(events, changedEvents), ([oldId, newId]) => {
-        newIds.set(oldId, newIds.get(oldId) ?? newId)
-      })
-      const replacements = await mapWithoutBlocking(events, (event, index) => finish(event, redactedEvents[index]!))
-      return replacements.filter((replacement) => replacement !== undefined)
-    },
+      newIds.set(oldId, newIds.get(oldId) ?? newId)
+    }
+  }
+
+  /**
+   * Computes the replacements for one page of a stream, in short time slices. Pass the pages in stream order.
+   * @param streamContext The result of `analyze`. Omit it if the page is the whole stream.
+   */
+  const eraseIn = async (events: readonly RecordedEvent[], streamContext?: StreamContext): Promise<readonly EventReplacement[]> => {
+    const context = streamContext ?? (await analyze(events)).context
+    const redactedEvents = await mapWithoutBlocking(events, (event) =>
+      redact(event, context.soleOwnerEventIds.has(event.id), context.credentialIds),
+    )
+    const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
+    const changedIds = new Set(changedEvents.values().map(({ id }) => id))
+    // A replay event's ID is derived from the quarantined callback's ID. Replace both IDs, because either could be used to guess the
+    // account.
+    for (const event of events.filter(({ type, foreign }) => type === 'CallbackReplayed' && foreign === undefined)) {
+      const callbackId = String(event.data['eventId'])
+      if (changedIds.has(callbackId) || newIds.has(callbackId)) {
+        changedEvents.add(event)
+      }
+    }
+    await assignIds(events, changedEvents, context)
+    const replacements = await mapWithoutBlocking(events, (event, index) => finish(event, redactedEvents[index]!))
+    for (const { id, stream } of changedEvents) {
+      if (referencedIds && !referencedIds.has(id) && stream.startsWith(allowlistedCallbackStreamPrefix)) {
+        newIds.delete(id)
+      }
+    }
+    return replacements.filter((replacement) => replacement !== undefined)
+  }
+
+  return {
+    account,
+    /** Returns the ID that a room has after the erasure. The room's stream must have been passed to `analyze`. */
+    renameRoom,
+    /** Returns the ID that a room would have if it were renamed. */
+    replaceInRoomId,
+    analyze,
+    eraseIn,
   }
 }
 export type Eraser = ReturnType<typeof createEraser>

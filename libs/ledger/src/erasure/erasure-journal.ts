@@ -1,8 +1,18 @@
-import { createNonRoomEvent, StoreUnavailableError, isForeignEvent, type JsonObject, type EventStore, type RecordedEvent } from '#store'
+import {
+  createNonRoomEvent,
+  StoreUnavailableError,
+  isForeignEvent,
+  withoutForeignEvents,
+  type EventReplacement,
+  type JsonObject,
+  type EventStore,
+  type RecordedEvent,
+} from '#store'
 import type { Requester } from '#room'
-import type { ErasureSubject, MentionCounts } from './erasure-plan.js'
+import type { ErasureCounts, ErasureSubject, MentionCounts } from './erasure-plan.js'
+import type { RoomExpiry } from './expired-data.js'
 import { loadJournalCipher } from './journal-cipher.js'
-import { rewriteWithRetry } from './rewrite-with-retry.js'
+import { retryOnConflict } from './retry-on-conflict.js'
 
 /**
  * This stream has one event per erasure or retention batch. An erasure's event contains the encrypted request until the account has been
@@ -14,7 +24,24 @@ export const erasureJournalStream = 'erasing'
  * are used to number the aliases of erased accounts.
  */
 const resumedStream = 'resumedErasures'
+/** The stream that lists finished retention batches, so that startup does not have to search the log for their events. */
+const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20
+
+export interface JournalEntry {
+  readonly erasureId: string
+  /** The log position at which the work began. */
+  readonly position: bigint
+  readonly requestedAt: string
+}
+
+/** A `RoomsEmptied` batch moves whole rooms to new streams. An `EventsEmptied` batch leaves the events in their streams. */
+export type BatchType = 'RoomsEmptied' | 'EventsEmptied'
+
+export interface PendingBatch extends JournalEntry {
+  /** Set if the batch empties a room that takes several writes. Half a room cannot be planned again, so the plan is in the journal. */
+  readonly longRoom?: RoomExpiry | undefined
+}
 
 export interface ErasureRequest extends ErasureSubject {
   readonly reason: string
@@ -28,28 +55,30 @@ export interface ErasureRequest extends ErasureSubject {
 export interface ErasureRequestWithCounts extends ErasureRequest {
   /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
   readonly mentionCounts?: MentionCounts
+  /** Undefined if the erasure was started by a release up to 98f1241. */
+  readonly plannedCounts?: ErasureCounts
 }
 
 /** An erasure that has begun and has not yet removed the account from every event. */
-export interface PendingErasure extends ErasureRequestWithCounts {
-  readonly erasureId: string
+export interface PendingErasure extends ErasureRequestWithCounts, JournalEntry {
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
-  /** The log position at which the erasure began. */
-  readonly position: bigint
-  readonly requestedAt: string
 }
 
-const toPending = ({ data, metadata, revision, position }: RecordedEvent, request: JsonObject): PendingErasure => ({
-  ...(request as unknown as ErasureRequestWithCounts),
+const toEntry = ({ data, metadata, position }: RecordedEvent): JournalEntry => ({
   erasureId: String(data['erasureId']),
-  alias: `erased:${revision + 1}`,
   position,
   requestedAt: String(metadata['recordedAt']),
 })
 
+const toPending = (event: RecordedEvent, request: JsonObject): PendingErasure => ({
+  ...(request as unknown as ErasureRequestWithCounts),
+  ...toEntry(event),
+  alias: `erased:${event.revision + 1}`,
+})
+
 /**
- * The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw
+ * The write-ahead journal that lets any instance resume an erasure or a retention batch after a failure or a crash. Every method can throw
  * StoreUnavailableError.
  */
 export class ErasureJournal {
@@ -88,33 +117,73 @@ export class ErasureJournal {
     throw new StoreUnavailableError(`Could not append to the stream ${erasureJournalStream} in ${maxBeginAttempts} attempts`)
   }
 
-  /**
-   * Appends a marker event to the log. The store cannot rewrite the last event in the log, so that event must not contain the account.
-   * @returns the position of the marker
-   */
-  async markResumed(erasureId: string): Promise<bigint> {
-    const result = await this.#store.append(resumedStream, [createNonRoomEvent('ErasureResumed', { erasureId }, this.#now())], 'any')
+  /** Appends a marker event to the log, and returns its position. */
+  markResumed(erasureId: string): Promise<bigint> {
+    return this.#append(resumedStream, 'ErasureResumed', { erasureId })
+  }
+
+  /** Removes the account or room from the journal. The work cannot be resumed afterward. */
+  end(erasureId: string): Promise<void> {
+    return retryOnConflict(async () => {
+      const entries = (await this.#read()).filter((event) => !isForeignEvent(event) && event.data['erasureId'] === erasureId)
+      // The store cannot rewrite the last event in the log.
+      if (entries.at(-1)?.position === (await this.#store.head())) {
+        await this.markResumed(erasureId)
+      }
+      const toReplacement = (entry: RecordedEvent): EventReplacement => {
+        const { before } = entry.data
+        return { before: entry, after: { ...entry, data: before === undefined ? { erasureId } : { erasureId, before } } }
+      }
+      return this.#store.rewrite!(entries.map(toReplacement))
+    })
+  }
+
+  /** @param before The retention cutoff. */
+  async beginBatch(erasureId: string, type: BatchType, before: string, longRoom?: RoomExpiry): Promise<PendingBatch> {
+    const encrypted = longRoom && (await loadJournalCipher(this.#store)).encrypt(longRoom)
+    const position = await this.#append(erasureJournalStream, type, { erasureId, before, ...(encrypted && { encrypted }) })
+    return { erasureId, position, requestedAt: this.#now(), longRoom }
+  }
+
+  /** Returns the retention batches that are not marked as finished, oldest first. */
+  async listPendingBatches(): Promise<readonly PendingBatch[]> {
+    const entries = await this.#read()
+    const finished = withoutForeignEvents(this.#store).readStream(finishedBatchesStream)
+    const finishedIds = new Set(await Array.fromAsync(finished, ({ data }) => data['erasureId']))
+    const pending = entries.filter(
+      (event) => !isForeignEvent(event) && event.type !== 'ErasureBegun' && !finishedIds.has(event.data['erasureId']),
+    )
+    return Array.fromAsync(pending, async (event) => ({
+      ...toEntry(event),
+      longRoom: (await this.#decrypt(event)) as RoomExpiry | undefined,
+    }))
+  }
+
+  async endBatch({ erasureId, longRoom }: PendingBatch): Promise<void> {
+    if (longRoom) {
+      await this.end(erasureId)
+    }
+    await this.#append(finishedBatchesStream, 'RetentionBatchFinished', { erasureId })
+  }
+
+  async #append(stream: string, type: string, data: JsonObject): Promise<bigint> {
+    const result = await this.#store.append(stream, [createNonRoomEvent(type, data, this.#now())], 'any')
     if (!result.ok) {
-      throw new Error(`The append to ${resumedStream} was rejected even though no expected revision was specified.`)
+      throw new Error(`The append to ${stream} was rejected even though no expected revision was specified.`)
     }
     return result.position
   }
 
-  /** Removes the account from the journal. The erasure cannot be resumed afterward. */
-  async end(erasureId: string): Promise<void> {
-    await rewriteWithRetry(this.#store, async () => {
-      const events = (await this.#read()).filter((event) => !isForeignEvent(event) && event.data['erasureId'] === erasureId)
-      return events.map((before) => ({ before, after: { ...before, data: { erasureId } } }))
-    })
+  async #decrypt({ data: { encrypted } }: RecordedEvent): Promise<JsonObject | undefined> {
+    return typeof encrypted === 'string' ? (await loadJournalCipher(this.#store)).decrypt(encrypted) : undefined
   }
 
   async #findPending(events: readonly RecordedEvent[]): Promise<readonly PendingErasure[]> {
     const pending: PendingErasure[] = []
     for (const event of events.filter((each) => !isForeignEvent(each))) {
-      const { encrypted } = event.data
       // Earlier releases stored the request unencrypted.
-      const request = typeof encrypted === 'string' ? (await loadJournalCipher(this.#store)).decrypt(encrypted) : event.data
-      if (event.type === 'ErasureBegun' && typeof request?.['account'] === 'string') {
+      const request = (await this.#decrypt(event)) ?? event.data
+      if (event.type === 'ErasureBegun' && typeof request['account'] === 'string') {
         pending.push(toPending(event, request))
       }
     }

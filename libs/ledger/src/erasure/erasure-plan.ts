@@ -1,13 +1,26 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { forEachWithoutBlocking } from '#async'
+import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
-import { getRoomIdOfStream, isOperationOpen, parseRoomStreamName, roomStreamPrefix } from '#room'
-import type { EventStore } from '#store'
+import { getRoomIdOfStream } from '#room'
+import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import { merkleTreeStreams } from '../streams.js'
-import { createEraser, getDefaultMentionPolicy, type Eraser, type Mention, type MentionPolicy } from './eraser.js'
-import { isDeliveryProgressStream, scanForAccount, sortStreamsForErasure } from './find-account.js'
-import { foldRoomWithoutBlocking } from './fold-without-blocking.js'
-import { readWholeStream } from './own-events.js'
+import { openErasableStream, type ErasureBlocker } from './erasable-stream.js'
+import { createEraser, getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
+import { getErasureId } from './erasure-recorder.js'
+import {
+  addScanSlice,
+  createEmptyScan,
+  sortStreamsForErasure,
+  isDeliveryProgressStream,
+  type AccountScan,
+  type ScanSubject,
+} from './find-account.js'
+import { createLocalTaskRunner, type LogTaskRunner } from './log-tasks.js'
+import { isAccountOrItsBot } from './rules/named-accounts.js'
+import { createWordReplacer } from './rules/replace-word.js'
+import { renameStream } from './rules/room-references.js'
+import { readLastVisibleEvent } from './stream-pages.js'
 
 const maxListedMentions = 100
 /** The alias used while planning an erasure. It cannot collide with a real alias, because real aliases start at `erased:1`. */
@@ -24,13 +37,6 @@ export interface MentionCounts {
   readonly total: number
   /** The number of mentions that the erasure leaves in place. */
   readonly kept: number
-}
-
-/** A reason why an erasure would be rejected with status 409. */
-export interface ErasureBlocker {
-  readonly cause: 'owns-active-room' | 'renames-active-room' | 'open-operation' | 'admin-account'
-  /** The affected room. It is null for `admin-account`. */
-  readonly roomId: string | null
 }
 
 export interface ErasureSubject {
@@ -52,84 +58,154 @@ export interface ErasurePlan extends ErasureCounts {
    * room would store the account ID again, and reveal who is behind the alias.
    */
   readonly blockers: readonly ErasureBlocker[]
-  /** The current IDs of the events that would change. */
-  readonly eventIds: ReadonlySet<string>
+  /** The legal holds that cover an event which would change. */
+  readonly holdIds: readonly string[]
+  /** The holds that were checked. */
+  readonly coverage: HoldCoverage
+  /** The streams that would be renamed, each with its last revision before it was analyzed. */
+  readonly renamedStreams: ReadonlyMap<string, number | undefined>
+  readonly scan: AccountScan
 }
 
-const findBlockers = async (store: EventStore, stream: string, account: string, eraser: Eraser): Promise<readonly ErasureBlocker[]> => {
-  const roomId = parseRoomStreamName(stream)
-  const { life, operations } = await foldRoomWithoutBlocking(await Array.fromAsync(store.readStream(stream)))
-  const isActive = life?.status === 'active'
-  const isRenamed = eraser.renameRoom(roomId) !== roomId
-  const blockers: ErasureBlocker[] = []
-  if (isActive && life.owner === account) {
-    blockers.push({ cause: 'owns-active-room', roomId })
-  } else if (isActive && isRenamed) {
-    blockers.push({ cause: 'renames-active-room', roomId })
-  }
-  // An open operation in a renamed room could never be resolved, because the vendor does not know the new ID.
-  const hasAffectedOperation = operations
-    .filter(isOperationOpen)
-    .some(({ parameters, requestedBy }) => isRenamed || [parameters.owner, parameters.newOwner, requestedBy.onBehalfOf].includes(account))
-  if (hasAffectedOperation) {
-    blockers.push({ cause: 'open-operation', roomId })
-  }
-  return blockers
+/** `erasureId` and `alias` are set if the erasure has begun. The events that it has already changed are then part of the plan. */
+type PlanSubject = ErasureSubject & ScanSubject & { readonly alias?: string }
+
+interface PlanOptions {
+  readonly earlierScan?: AccountScan
+  /** Default: the active holds. */
+  readonly coverage?: HoldCoverage
+  /** Called with each event that would change. */
+  readonly onEvent?: (event: RecordedEvent) => void
 }
 
-/**
- * Applies the rules of an erasure without writing anything.
- * @param scannedStreams the result of `scanForAccount`, if the caller already has it
- * @throws StoreUnavailableError
- */
-export const planErasure = async (
-  store: EventStore,
-  { account, mentions = getDefaultMentionPolicy(account) }: ErasureSubject,
-  scannedStreams?: ReadonlySet<string>,
-): Promise<ErasurePlan> => {
-  const streams = scannedStreams ?? (await scanForAccount(store, { account, erasureId: '' })).streams
-  const mentionItems: Mention[] = []
-  let mentionCount = 0
-  const onMention = (mention: Mention): void => {
-    mentionCount += 1
-    if (mentionItems.length < maxListedMentions) {
-      mentionItems.push(mention)
-    }
-  }
-  const eraser = createEraser({ erasureId: '', account, alias: placeholderAlias, mentions, onMention })
+interface ErasurePlannerDeps {
+  readonly store: EventStore
+  readonly runLogTask?: LogTaskRunner
+  readonly shutdownSignal?: AbortSignal
+}
 
-  const blockers: ErasureBlocker[] = []
-  const eventIds = new Set<string>()
-  const roomIds = new Set<string>()
-  let events = 0
-  for (const stream of sortStreamsForErasure(streams)) {
-    if (isDeliveryProgressStream(stream)) {
-      continue
-    }
-    const replacements = await eraser.eraseIn(await readWholeStream(store, stream))
-    // Count only the events that the Merkle tree covers. The other streams contain the service's internal bookkeeping.
-    if (isAuditedStream(merkleTreeStreams, stream)) {
-      events += replacements.length
-      await forEachWithoutBlocking(replacements, ({ before }) => eventIds.add(before.id))
-    }
-    const roomId = getRoomIdOfStream(stream)
-    if (roomId !== undefined && replacements.length > 0) {
-      roomIds.add(roomId)
-    }
-    if (stream.startsWith(roomStreamPrefix) && replacements.length > 0) {
-      blockers.push(...(await findBlockers(store, stream, account, eraser)))
-    }
-    await yieldToEventLoop()
+/** Applies the rules of an erasure without writing anything. Every method can throw StoreUnavailableError. */
+export class ErasurePlanner {
+  readonly #store: EventStore
+  readonly #runLogTask: LogTaskRunner
+  readonly #shutdownSignal: AbortSignal | undefined
+
+  constructor({ store, runLogTask = createLocalTaskRunner(store), shutdownSignal }: ErasurePlannerDeps) {
+    this.#store = store
+    this.#runLogTask = runLogTask
+    this.#shutdownSignal = shutdownSignal
   }
-  const kept = mentions === 'keep' ? mentionCount : 0
-  return { rooms: roomIds.size, events, mentions: { total: mentionCount, kept }, mentionItems, blockers, eventIds }
+
+  /** @param scan An earlier result to extend, so that only newer events are searched. */
+  async scan({ account, erasureId }: ScanSubject, scan = createEmptyScan()): Promise<AccountScan> {
+    for (;;) {
+      this.#throwIfStopping()
+      const { slice, isLast } = await this.#runLogTask('scanLogSlice', { account, erasureId, after: scan.position })
+      addScanSlice(scan, slice)
+      if (isLast) {
+        await this.#store.syncRewrites?.()
+        return scan
+      }
+    }
+  }
+
+  async plan(subject: PlanSubject, options: PlanOptions = {}): Promise<ErasurePlan> {
+    const { account, mentions: policy = getDefaultMentionPolicy(account), erasureId = '', alias = placeholderAlias } = subject
+    const scan = await this.scan(subject, options.earlierScan)
+    const coverage = options.coverage ?? (await HoldCoverage.load(this.#store))
+    const mentionItems: Mention[] = []
+    let mentionCount = 0
+    const onMention = (mention: Mention): void => {
+      mentionCount += 1
+      if (mentionItems.length < maxListedMentions) {
+        mentionItems.push(mention)
+      }
+    }
+    const eraser = createEraser({ erasureId, account, alias, mentions: policy, onMention, referencedIds: scan.referencedIds })
+
+    const blockersByRoom = new Map<string, readonly ErasureBlocker[]>()
+    const renamedStreams = new Map<string, number | undefined>()
+    const holdIds = new Set<string>()
+    let events = 0
+    for (const stream of sortStreamsForErasure(scan.streams).filter((name) => !isDeliveryProgressStream(name))) {
+      const lastEvent = await readLastVisibleEvent(this.#store, stream)
+      const erasable = await openErasableStream(this.#store, stream, { eraser, scan, findsBlockers: true })
+      if (erasable.newName !== stream) {
+        renamedStreams.set(stream, lastEvent?.revision)
+      }
+      const roomId = getRoomIdOfStream(stream)
+      for await (const page of erasable.readPages()) {
+        this.#throwIfStopping()
+        const changed = [
+          ...page.replacements.map(({ before }) => before),
+          ...page.events.filter((event) => getErasureId(event) === erasureId),
+        ]
+        // Count only the events that the Merkle tree covers. The other streams contain the service's internal bookkeeping.
+        for (const event of isAuditedStream(merkleTreeStreams, stream) ? changed : []) {
+          events += 1
+          options.onEvent?.(event)
+          for (const holdId of await coverage.findForEvent(event)) {
+            holdIds.add(holdId)
+          }
+        }
+        if (roomId !== undefined && changed.length > 0 && !blockersByRoom.has(roomId)) {
+          blockersByRoom.set(roomId, erasable.blockers)
+        }
+      }
+    }
+    const mentions = { total: mentionCount, kept: policy === 'keep' ? mentionCount : 0 }
+    const blockers = [...blockersByRoom.values()].flat()
+    return { rooms: blockersByRoom.size, events, mentions, mentionItems, blockers, holdIds: [...holdIds], coverage, renamedStreams, scan }
+  }
+
+  /** Plans again if the holds have changed, or if a room that would be renamed has new events. Otherwise, returns the same plan. */
+  async refresh(subject: ErasureSubject, plan: ErasurePlan): Promise<ErasurePlan> {
+    const coverage = await HoldCoverage.load(this.#store)
+    let isCurrent = isDeepStrictEqual(coverage.holds, plan.coverage.holds)
+    for (const [stream, revision] of plan.renamedStreams) {
+      isCurrent &&= (await readLastVisibleEvent(this.#store, stream))?.revision === revision
+    }
+    return isCurrent ? plan : this.plan(subject, { earlierScan: plan.scan, coverage })
+  }
+
+  /** Returns the current IDs of the events that an erasure of the account would change. */
+  async listEventIds(account: string): Promise<ReadonlySet<string>> {
+    const eventIds = new Set<string>()
+    await this.plan({ account }, { coverage: new HoldCoverage(this.#store, []), onEvent: ({ id }) => eventIds.add(id) })
+    return eventIds
+  }
+
+  /** Returns true if an erasure that has begun changes, or has changed, an event that a hold on this subject would cover. */
+  async affects(erasure: PlanSubject & { readonly alias: string }, { roomId, account }: LegalHoldSubject): Promise<boolean> {
+    if (isAccountOrItsBot(account, erasure.account)) {
+      return true
+    }
+    const replaceAccount = createWordReplacer(erasure.account, erasure.alias)
+    const subjects = roomId === undefined ? [{ account }] : [{ roomId }, { roomId: replaceAccount(roomId).text }]
+    const coverage = new HoldCoverage(
+      this.#store,
+      subjects.map((subject) => ({ holdId: 'requested', ...subject })),
+    )
+    // The erasure may rename a room after the scan has passed it, so look under both names.
+    const earlierScan = await this.scan(erasure)
+    for (const stream of Array.from(earlierScan.streams)) {
+      earlierScan.streams.add(renameStream(stream, (id) => replaceAccount(id).text))
+    }
+    return (await this.plan(erasure, { earlierScan, coverage })).holdIds.length > 0
+  }
+
+  #throwIfStopping(): void {
+    if (this.#shutdownSignal?.aborted) {
+      throw new StoreUnavailableError('The service is shutting down')
+    }
+  }
 }
 
 /**
  * Tells the administrator how to handle the mentions of the account ID that an erasure left in text fields. The message never quotes those
  * fields, because they contain the account ID.
  */
-export const describeKeptMentions = (mentions: MentionCounts | undefined): readonly string[] => {
+const describeKeptMentions = (mentions: MentionCounts | undefined): readonly string[] => {
   if (!mentions || mentions.kept === 0) {
     return []
   }
@@ -138,3 +214,17 @@ export const describeKeptMentions = (mentions: MentionCounts | undefined): reado
     `${subject} kept in room IDs or text, where a match may be a coincidence. Review the matches in a dry run. To replace them, erase the account with "mentions": "replace" (--mentions replace on the command line).`,
   ]
 }
+
+/** Describes what an erasure leaves in the ledger itself, one sentence per manual step. */
+export const describeUnerasedData = ({
+  mentions,
+  holdIds = [],
+}: {
+  readonly mentions?: MentionCounts
+  readonly holdIds?: readonly string[]
+}): readonly string[] => [
+  ...describeKeptMentions(mentions),
+  ...holdIds.map(
+    (holdId) => `Some events were not erased, because legal hold ${holdId} came to cover them. Erase the account again after its release.`,
+  ),
+]

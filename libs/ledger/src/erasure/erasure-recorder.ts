@@ -2,7 +2,7 @@ import { hash, randomBytes } from 'node:crypto'
 import {
   createDeduplicatingAppender,
   getSaltPrefix,
-  chunkForAppend,
+  type DeduplicatingAppender,
   StreamDeleted,
   isForeignEvent,
   type EventStore,
@@ -11,10 +11,11 @@ import {
   type RecordedEvent,
 } from '#store'
 import { onAirStreamPrefix, parseOnAirStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
+import { mapWithoutBlocking } from '#async'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
-import { readWholeStream } from './own-events.js'
+import { isForeignStream, readLastVisibleEvent, readOptionalStream, toPages } from './stream-pages.js'
 
 /** The maximum number of redacted events that one `SubjectErased` event covers. */
 const maxEventsPerRecord = 500
@@ -23,7 +24,7 @@ const maxEventsPerRecord = 500
  * Returns the stream that records the redaction of the given stream's events. For example, redactions in `room-r1` and `onAir-r1` are both
  * recorded in `room-r1`, so that an export of that room can be verified on its own.
  */
-export const getErasureRecordStream = (stream: string): string => {
+const getErasureRecordStream = (stream: string): string => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return toRoomStreamName(parseOnAirStreamName(stream))
   }
@@ -50,82 +51,109 @@ const hashRedactedEvent = (event: RecordedEvent): string => hash('sha256', toMer
 export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly string[] =>
   (metadata['remains'] as readonly string[] | undefined) ?? []
 
-/**
- * Appends events that list the hashes of the redacted events, to prove that the changes came from an erasure.
- * @param roomRecordType The event type to write to room streams. Feed consumers are notified only if it is `SubjectErased`.
- */
-export const createErasureRecorder = (
-  store: EventStore,
-  { sdkAppId, now }: EnvelopeContext,
-  loadCursorEncoder?: () => Promise<(event: RecordedEvent) => string>,
-  roomRecordType = 'SubjectErased',
-) => {
-  const append = createDeduplicatingAppender(store)
-  /**
-   * Returns the substitute stream that receives erasure records when the room's own stream has been permanently deleted. It is named like a
-   * room stream, so that the feed delivers its records.
-   */
-  const substituteStreamOf = (erasureId: string): string => toRoomStreamName(`erasure:${erasureId}`)
+/** What a job has rewritten in the streams that the Merkle tree covers. */
+export interface RewriteCounts {
+  /** The current names of the streams. */
+  readonly streams: ReadonlySet<string>
+  readonly events: number
+}
 
-  const appendToRoom = async (stream: string, records: readonly EventToAppend[], erasureId: string): Promise<void> => {
-    const [lastEvent] = await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 }))
+interface RewrittenEvents {
+  readonly streams: readonly string[]
+  readRewritten(streams: readonly string[]): AsyncIterable<RecordedEvent>
+}
+
+interface RecordOptions {
+  readonly erasureId: string
+  readonly requesterId: string
+  /** True if an earlier attempt may have recorded some of the events. */
+  readonly isResumed: boolean
+}
+
+type CursorEncoderLoader = () => Promise<(event: RecordedEvent) => string>
+
+/**
+ * Returns the stream that receives a room's records if its own stream is permanently deleted or belongs to another application. It is named
+ * like a room stream, so that the feed delivers its records.
+ */
+const getSubstituteStream = (erasureId: string): string => toRoomStreamName(`erasure:${erasureId}`)
+
+/** Appends events that list the hashes of the redacted events, to prove that the changes came from an erasure. */
+export class ErasureRecorder {
+  readonly #store: EventStore
+  readonly #stamp: EnvelopeContext
+  readonly #roomRecordType: string
+  readonly #loadCursorEncoder: CursorEncoderLoader | undefined
+  readonly #appendOnce: DeduplicatingAppender
+
+  /** @param roomRecordType The event type to write to room streams. Feed consumers are notified only if it is `SubjectErased`. */
+  constructor(store: EventStore, stamp: EnvelopeContext, roomRecordType: string, loadCursorEncoder?: CursorEncoderLoader) {
+    this.#store = store
+    this.#stamp = stamp
+    this.#roomRecordType = roomRecordType
+    this.#loadCursorEncoder = loadCursorEncoder
+    this.#appendOnce = createDeduplicatingAppender(store)
+  }
+
+  /** Records each rewritten event that has no record yet. @throws StoreUnavailableError */
+  async record(job: RewrittenEvents, options: RecordOptions): Promise<RewriteCounts> {
+    const { erasureId, isResumed } = options
+    const counts = { streams: new Set<string>(), events: 0 }
+    for (const [recordStream, streams] of Map.groupBy(job.streams, getErasureRecordStream)) {
+      const isInRoom = recordStream !== erasuresStream
+      const target = isInRoom && (await isForeignStream(this.#store, recordStream)) ? getSubstituteStream(erasureId) : recordStream
+      const recordedHashes = isResumed ? await this.#readRecordedHashes(target, erasureId) : new Set()
+      for await (const page of toPages(job.readRewritten(streams), maxEventsPerRecord)) {
+        counts.events += page.length
+        page.forEach(({ stream }) => counts.streams.add(stream))
+        const missing = recordedHashes.size === 0 ? page : page.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
+        if (missing.length > 0) {
+          const record = await this.#createRecord(missing, isInRoom, options)
+          await (isInRoom ? this.#appendToRoom(target, record, erasureId) : this.#appendOnce(target, [record]))
+        }
+      }
+    }
+    return counts
+  }
+
+  async #createRecord(
+    events: readonly RecordedEvent[],
+    isInRoom: boolean,
+    { erasureId, requesterId }: RecordOptions,
+  ): Promise<EventToAppend> {
+    const { now, sdkAppId } = this.#stamp
+    const toCursor = isInRoom ? await this.#loadCursorEncoder?.() : undefined
+    const remains = await mapWithoutBlocking(events, hashRedactedEvent)
+    return {
+      // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
+      id: deriveId('erased', erasureId, hash('sha256', remains.join())),
+      type: isInRoom ? this.#roomRecordType : 'SubjectErased',
+      data: { erasureId, ...(toCursor && { cursors: events.map(toCursor) }) },
+      metadata: { ...createApiClientEventMetadata(requesterId, now), sdkAppId, remains },
+    }
+  }
+
+  async #readRecordedHashes(stream: string, erasureId: string): Promise<ReadonlySet<string>> {
+    const hashes = new Set<string>()
+    for await (const event of readOptionalStream(this.#store, stream)) {
+      if (!isForeignEvent(event) && event.data['erasureId'] === erasureId) {
+        getRedactedEventHashes(event).forEach((eventHash) => hashes.add(eventHash))
+      }
+    }
+    return hashes
+  }
+
+  async #appendToRoom(stream: string, record: EventToAppend, erasureId: string): Promise<void> {
     try {
-      if (lastEvent) {
-        await append(stream, records)
-        return
-      }
-      // The stream was deleted or truncated, so its revision is unknown. Append without an expected revision.
-      for (const chunk of chunkForAppend(records, (record) => JSON.stringify(record).length)) {
-        await store.append(stream, chunk, 'any')
-      }
+      // If the stream was deleted or truncated, its revision is unknown, so append without an expected revision.
+      await ((await readLastVisibleEvent(this.#store, stream))
+        ? this.#appendOnce(stream, [record])
+        : this.#store.append(stream, [record], 'any'))
     } catch (error) {
       if (!(error instanceof StreamDeleted)) {
         throw error
       }
-      await append(substituteStreamOf(erasureId), records)
+      await this.#appendOnce(getSubstituteStream(erasureId), [record])
     }
   }
-
-  /**
-   * Appends erasure records for the redacted events to the stream that `getErasureRecordStream` returns.
-   * @param stream The stream that contains the redacted events.
-   */
-  const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
-    if (events.length === 0) {
-      return
-    }
-    const recordStream = getErasureRecordStream(stream)
-    const isInRoom = recordStream !== erasuresStream
-    const cursorOf = isInRoom ? await loadCursorEncoder?.() : undefined
-    const records: EventToAppend[] = []
-    for (let from = 0; from < events.length; from += maxEventsPerRecord) {
-      const chunk = events.slice(from, from + maxEventsPerRecord)
-      const remains = chunk.map(hashRedactedEvent)
-      records.push({
-        // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
-        id: deriveId('erased', erasureId, hash('sha256', remains.join())),
-        type: isInRoom ? roomRecordType : 'SubjectErased',
-        data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },
-        metadata: { ...createApiClientEventMetadata(by, now), sdkAppId, remains },
-      })
-    }
-    await (isInRoom ? appendToRoom(recordStream, records, erasureId) : append(erasuresStream, records))
-  }
-
-  /** Like `appendAll`, but skips the events that an earlier attempt has recorded. */
-  const appendMissing: typeof appendAll = async (stream, events, erasureId, by) => {
-    if (events.length === 0) {
-      return
-    }
-    const recordStream = getErasureRecordStream(stream)
-    const records = await (recordStream === erasuresStream
-      ? Array.fromAsync(store.readStream(recordStream))
-      : readWholeStream(store, recordStream))
-    const ownRecords = records.filter((record) => !isForeignEvent(record) && record.data['erasureId'] === erasureId)
-    const recordedHashes = new Set(ownRecords.flatMap(getRedactedEventHashes))
-    const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
-    await appendAll(stream, missing, erasureId, by)
-  }
-
-  return { appendAll, appendMissing }
 }

@@ -1,73 +1,41 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { Logger } from 'pino'
-import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import type { Projector } from '#index/derived'
-import { getRoomIdOfStream, type Requester } from '#room'
-import {
-  markErrorAsSensitive,
-  createDeduplicatingAppender,
-  StoreUnavailableError,
-  withoutForeignEvents,
-  type EventStore,
-  type RecordedEvent,
-} from '#store'
-import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
+import { getRoomIdOfStream } from '#room'
+import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import { erasuresStream } from '../streams.js'
+import { DeliveryPause, type PauseRunner } from './delivery-pause.js'
+import type { ErasureBlocker } from './erasable-stream.js'
 import { getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
+import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
-import { planErasure, type ErasureBlocker, type ErasureCounts, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
-import { scanForAccount, type AccountScan } from './find-account.js'
-import { createErasureRecorder, getErasureId } from './erasure-recorder.js'
-import { readWholeStream } from './own-events.js'
-import { replaceAccountInStreams, type ErasureChanges } from './rewrite-account.js'
-import { withRewriteLock } from './rewrite-mutex.js'
+import { ErasurePlanner, type ErasureCounts, type ErasurePlan, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
+import { ErasureRecorder } from './erasure-recorder.js'
+import type { AccountScan } from './find-account.js'
+import { replaceAccountInStreams } from './rewrite-account.js'
+import type { RewritePhase } from './rewrite-job.js'
+import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
 import { containsAccount } from './rules/replace-word.js'
 
-export type { ErasureCounts, ErasureRequest }
+export type { ErasureCounts, ErasureRequest, RecordedErasure }
 
-export const defaultErasureRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
 /** How long to remember an erasure request whose client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface AccountErasureServiceDeps {
-  readonly store: EventStore
-  readonly stamp: EnvelopeContext
+export interface AccountErasureServiceDeps extends RewriteRunnerDeps {
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
-  /** The read-model databases. The account must be removed from them as well as from the log. */
-  readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Loads the function that converts an event to its cursor in the event feed. */
   readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
-  /** Called whenever stored events may have been rewritten. It must clear every cache that holds events. */
-  readonly onRewritten: () => void
   /**
    * Runs the task with event deliveries paused, because a delivery could write cached room IDs back into the log. Default: nothing is
    * paused.
    */
-  readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
+  readonly withDeliveriesPaused?: PauseRunner
   /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string, mentions: MentionPolicy) => Promise<void>
-  /** Stops the background retries. */
-  readonly shutdownSignal?: AbortSignal
-  readonly retryPolicy?: BackoffPolicy
-  /** Milliseconds between checks for erasures that another instance has abandoned. Default: 30,000. */
-  readonly takeoverCheckMs?: number
-  readonly logger: Logger
-}
-
-/** An erasure as returned by the API. It does not contain the account. Its counts are 0 until all events are rewritten. */
-export interface RecordedErasure extends ErasureCounts {
-  readonly erasureId: string
-  readonly status: 'running' | 'done'
-  /** The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
-  readonly mentions?: MentionCounts
-  /** Null if the person who requested the erasure has since been erased. */
-  readonly reason: string | null
-  readonly requestedBy: Requester
-  readonly requestedAt: string
 }
 
 /** The result of a dry run. */
@@ -76,315 +44,301 @@ export interface ErasurePreview extends ErasureCounts {
     /** The first 100 mentions. */
     readonly items: readonly Mention[]
   }
+  /** Up to 100 other accounts that contain this one as a whole word. They may be other people, and are not erased. Only in a dry run. */
+  readonly similarAccounts?: readonly string[]
   /** The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
   readonly blockers?: readonly ErasureBlocker[]
 }
 
-type ErasureResult =
-  | RecordedErasure
-  | { readonly refused: 'reason-names-account' | 'admin-account' }
-  | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
+/** How far a running erasure has come. */
+export interface ErasureProgress {
+  /** `waiting` means that the erasure is waiting for a retry, or that another instance is running it. */
+  readonly phase: RewritePhase
+  /** The number of events that have been rewritten. Null if another instance is running the erasure. */
+  readonly done: number | null
+  readonly total: number
+}
+
+type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[] }
+type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
+type ErasureResult = RecordedErasure | PlanRejection | { readonly refused: 'reason-names-account' | 'admin-account' }
+type RegistrationListener = (erasure: RecordedErasure) => void
+
+const findRejection = ({ holdIds, blockers }: ErasurePlan): PlanRejection | undefined => {
+  if (holdIds.length > 0) {
+    return { refused: 'legal-hold', holdIds }
+  }
+  const roomIds = [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))]
+  return roomIds.length > 0 ? { refused: 'account-in-use', roomIds } : undefined
+}
+
+const describeRunning = (pending: PendingErasure): RecordedErasure => ({ ...describeErasure(pending), status: 'running' })
 
 /**
- * Removes accounts from all stored data without invalidating any Merkle proof (docs/adr/021-…).
- *
- * An erasure is written to the journal, applied to the events and read models, and removed from the journal. Compaction then removes the
- * old data from the disk. Every step is idempotent. After a failure, the remaining steps are retried in the background.
+ * Removes accounts from all stored data without invalidating any Merkle proof (docs/adr/021-erasure.md). It checks a request and writes it
+ * to the journal, and `RewriteRunner` carries it out. Every asynchronous method can throw StoreUnavailableError.
  */
-export const createAccountErasureService = (deps: AccountErasureServiceDeps) => {
-  const { store, stamp, derivedFiles, loadCursorEncoder, onRewritten, onErased, shutdownSignal, logger } = deps
-  const { withDeliveriesPaused = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = deps
-  const journal = new ErasureJournal(store, stamp.now)
-  const recorder = createErasureRecorder(store, stamp, loadCursorEncoder)
-  const append = createDeduplicatingAppender(store)
-  const compactionMutex = new KeyedMutex()
-  const backoff = new Backoff(retryPolicy)
-  /** The changes made so far by each unfinished erasure that this process began, by erasure ID. */
-  const changesInProgress = new Map<string, ErasureChanges>()
+export class AccountErasureService {
+  readonly #deps: AccountErasureServiceDeps
+  readonly #journal: ErasureJournal
+  readonly #history: ErasureHistory
+  readonly #planner: ErasurePlanner
+  readonly #runner: RewriteRunner
+  readonly #deliveryPause: DeliveryPause
   /**
    * Erasure requests that have not had a successful response yet, keyed by account. If the client repeats a request, this cache identifies
    * the erasure even after the account has been removed from the journal. Background retries also use it to start erasures that could not
    * be written to the journal.
    */
-  const unconfirmed = new LRUCache<string, ErasureRequest & { readonly erasureId: string }>({
+  readonly #unconfirmed = new LRUCache<string, ErasureRequest & { readonly erasureId: string }>({
     max: 1_000,
     ttl: unconfirmedTtlMs,
     ttlAutopurge: true,
   })
-  let isAnyRecorded = false
-  let endPause: (() => Promise<void>) | undefined
-  let retryTimer: NodeJS.Timeout | undefined
+  /** The erasures that this process has worked on and that are not `done` yet, with the event IDs that their attempts have assigned. */
+  readonly #running = new Map<string, { readonly pending: PendingErasure; readonly newIds: Map<string, string> }>()
+  #isAnyRecorded = false
 
-  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(withoutForeignEvents(store).readStream(stream))
-  const metadataOf = (by: string) => ({ ...createApiClientEventMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
-
-  /**
-   * Pauses event deliveries. They stay paused after a failed erasure attempt, because the saved delivery progress may still contain old
-   * room IDs.
-   */
-  const pauseDeliveries = async (): Promise<void> => {
-    if (endPause) {
-      return
-    }
-    const paused = Promise.withResolvers<void>()
-    const released = Promise.withResolvers<void>()
-    const resumed = withDeliveriesPaused(() => {
-      paused.resolve()
-      return released.promise
+  constructor(deps: AccountErasureServiceDeps) {
+    const { store, stamp } = deps
+    this.#deps = deps
+    this.#journal = new ErasureJournal(store, stamp.now)
+    this.#history = new ErasureHistory(store, stamp)
+    this.#planner = new ErasurePlanner(deps)
+    this.#deliveryPause = new DeliveryPause(deps.withDeliveriesPaused)
+    this.#runner = new RewriteRunner(deps, {
+      failureMessage: 'Could not complete an erasure',
+      recorder: new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder),
+      listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
+      loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
+      continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
+      compact: (compactFiles) => this.#compact(compactFiles),
     })
-    await Promise.race([paused.promise, resumed])
-    endPause = () => {
-      released.resolve()
-      return resumed
+  }
+
+  /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
+  isAnyRecorded(): boolean {
+    return this.#isAnyRecorded
+  }
+
+  /** Lists all erasures, oldest first. */
+  async list(): Promise<readonly RecordedErasure[]> {
+    return (await this.listWithProgress()).map(({ progress: _progress, ...erasure }) => erasure)
+  }
+
+  /** Like `list`, but a running erasure also has its `progress`. */
+  async listWithProgress(): Promise<readonly (RecordedErasure & { readonly progress?: ErasureProgress })[]> {
+    // Read the journal first. An erasure is added to the history before it leaves the journal, so reading in this order cannot miss one.
+    const allPending = await this.#journal.listPending()
+    const recorded = await this.#history.list()
+    this.#isAnyRecorded ||= allPending.length > 0 || (await this.#hasRecords())
+    const unrecorded = allPending.filter((pending) => !recorded.some(({ erasureId }) => erasureId === pending.erasureId))
+    return [
+      ...recorded.map((erasure) => {
+        const progress = { phase: 'compacting', done: erasure.events, total: erasure.events } as const
+        return erasure.status === 'done' ? erasure : { ...erasure, progress }
+      }),
+      ...unrecorded.map(describeRunning).map((erasure) => ({ ...erasure, progress: this.getProgress(erasure) })),
+    ]
+  }
+
+  /** Returns the progress of an erasure that is still in the journal. */
+  getProgress({ erasureId, events }: RecordedErasure): ErasureProgress {
+    const job = this.#runner.getJob(erasureId)
+    // Releases up to 98f1241 did not write the planned counts to the journal.
+    const total = events || (job?.done ?? 0)
+    return job ? { phase: job.phase, done: Math.min(job.done, total), total } : { phase: 'waiting', done: null, total }
+  }
+
+  /** Describes what an erasure would do, without changing anything. */
+  async preview(subject: ErasureSubject): Promise<ErasurePreview | HoldRejection> {
+    const { rooms, events, holdIds, scan, ...plan } = await this.#planner.plan(subject)
+    if (holdIds.length > 0) {
+      return { refused: 'legal-hold', holdIds }
     }
-  }
-  const resumeDeliveries = async (): Promise<void> => {
-    const resumed = endPause?.()
-    endPause = undefined
-    await resumed
-  }
-
-  /** Returns the public fields of an erasure. The requester is redacted too, because the requester may be the erased person. */
-  const describe = (pending: PendingErasure, counts: ErasureCounts) => {
-    const { erasureId, account, alias, reason, by, requestedAt, mentionCounts } = pending
-    const requestedBy = { ...by, ...(by.onBehalfOf === account && { onBehalfOf: alias }) }
-    return { erasureId, reason, ...counts, ...(mentionCounts && { mentions: { ...mentionCounts } }), requestedBy, requestedAt }
-  }
-
-  const listRecorded = async (): Promise<readonly RecordedErasure[]> => {
-    const events = await read(erasuresStream)
-    isAnyRecorded ||= events.length > 0
-    const done = new Set(events.filter(({ type }) => type === 'ErasureCompleted').map(({ data }) => data['erasureId']))
-    return events
-      .filter(({ type }) => type === 'ErasureRequested')
-      .map(({ data, metadata }) => {
-        const { erasureId, reason, requestedBy, rooms, events, mentions } = data as unknown as RecordedErasure
-        const status = done.has(erasureId) ? 'done' : 'running'
-        const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
-        return { erasureId, status, rooms, events, ...(mentions && { mentions }), reason, requestedBy, requestedAt }
-      })
-  }
-  const list = async (): Promise<readonly RecordedErasure[]> => {
-    // Read the journal first. An erasure's final record is written before its journal entry is removed, so reading in this order cannot
-    // miss an erasure.
-    const allPending = await journal.listPending()
-    const recorded = await listRecorded()
-    isAnyRecorded ||= allPending.length > 0
-    const unrecorded = allPending
-      .filter((pending) => !recorded.some(({ erasureId }) => erasureId === pending.erasureId))
-      .map((pending) => ({ ...describe(pending, { rooms: 0, events: 0 }), status: 'running' }) as unknown as RecordedErasure)
-    return [...recorded, ...unrecorded]
-  }
-  const find = async (erasureId: string): Promise<RecordedErasure | undefined> =>
-    (await list()).find((erasure) => erasure.erasureId === erasureId)
-
-  /** Appends `SubjectErased` events for the given streams, and then stores a summary of the whole erasure. */
-  const recordErasure = async (pending: PendingErasure, streams: Iterable<string>): Promise<void> => {
-    const { erasureId, by } = pending
-    const roomIds = new Set<string>()
-    let events = 0
-    for (const stream of streams) {
-      const erasedEvents = (await readWholeStream(store, stream)).filter((event) => getErasureId(event) === erasureId)
-      await recorder.appendMissing(stream, erasedEvents, erasureId, by.id)
-      const roomId = getRoomIdOfStream(stream)
-      if (roomId !== undefined && erasedEvents.length > 0) {
-        roomIds.add(roomId)
-      }
-      events += erasedEvents.length
-    }
-    const data = describe(pending, { rooms: roomIds.size, events })
-    await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
-  }
-
-  /** Removes the account from the events and read models, so that no API response contains it. Deliveries must be paused. */
-  const apply = async (pending: PendingErasure, earlierScan: AccountScan, cutoff: bigint): Promise<void> => {
-    const { erasureId, account } = pending
-    const knownChanges = changesInProgress.get(erasureId)
-    const changes = knownChanges ?? { streams: new Set<string>(), ids: new Map<string, string>() }
-    const { streams } = await scanForAccount(store, pending, earlierScan)
-    isAnyRecorded = true
-    // Clear the caches before writing the `SubjectErased` events, because clients reread the erased events as soon as they receive one.
-    const currentNames = await replaceAccountInStreams(store, pending, { streams, cutoff, changes }).finally(onRewritten)
-    await recordErasure(pending, currentNames)
-    // If this erasure was started by another process, its earlier changes are unknown, so the read models must be rebuilt.
-    const summary = { streams: [...changes.streams], ids: [...changes.ids] }
-    await Promise.all(derivedFiles.map((file) => (knownChanges ? file.rewrite(summary) : file.rebuild()))).finally(onRewritten)
-    await onErased?.(account, pending.mentions ?? getDefaultMentionPolicy(account))
-    await journal.end(erasureId)
-  }
-
-  const continueErasure = async (pending: PendingErasure): Promise<void> => {
-    unconfirmed.set(pending.account, pending)
-    await pauseDeliveries()
-    const scan = await scanForAccount(store, pending)
-    await apply(pending, scan, await journal.markResumed(pending.erasureId))
-  }
-  const continuePending = async (): Promise<void> => {
-    await store.syncRewrites?.()
-    for (const pending of await journal.listPending()) {
-      await continueErasure(pending)
-    }
-    changesInProgress.clear()
-    await resumeDeliveries()
-  }
-
-  const beginErasure = async (request: ErasureRequest, erasureId: string): Promise<ErasureResult> => {
-    const { account } = request
-    await deps.flushQueuedEvents?.()
-    const scan = await scanForAccount(store, { account, erasureId })
-    const { blockers, mentions: mentionCounts } = await planErasure(store, request, scan.streams)
-    if (blockers.length > 0) {
-      return { refused: 'account-in-use', roomIds: [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))] }
-    }
-    // The scan takes a while, so more events may have been queued.
-    await deps.flushQueuedEvents?.()
-    await pauseDeliveries()
-    unconfirmed.set(account, { ...request, erasureId })
-    changesInProgress.set(erasureId, { streams: new Set(), ids: new Map() })
-    const pending = await journal.begin(erasureId, { ...request, mentionCounts })
-    await (pending.erasureId === erasureId ? apply(pending, scan, pending.position) : continueErasure(pending))
-    changesInProgress.clear()
-    await resumeDeliveries()
-    return (await find(pending.erasureId))!
+    const blockers = subject.account === this.#deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
+    const mentions = { ...plan.mentions, items: plan.mentionItems }
+    return { rooms, events, mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }
   }
 
   /**
-   * Finds the earlier erasure for a repeated request. Returns undefined if the account has appeared in new events since then, because that
-   * requires a new erasure.
+   * Erases an account. Resolves when the account ID no longer appears in API responses. Compaction removes the old data from the disk
+   * later. If the store fails after the erasure has started, it continues in the background, and repeating the request is safe.
+   * @param onRegistered Called as soon as the erasure is in the journal and can no longer be rejected.
    */
-  const findRepeated = async (request: ErasureRequest): Promise<RecordedErasure | undefined> => {
-    const earlier = unconfirmed.get(request.account)
-    const erasure = earlier && (await find(earlier.erasureId))
-    return erasure && (await planErasure(store, request)).events === 0 ? erasure : undefined
+  async erase(request: ErasureRequest, onRegistered?: RegistrationListener): Promise<ErasureResult> {
+    const { account } = request
+    if (containsAccount(request.reason, account)) {
+      return { refused: 'reason-names-account' }
+    }
+    if (account === this.#deps.adminAccount) {
+      return { refused: 'admin-account' }
+    }
+    try {
+      const pending = (await this.#journal.listPending()).find((candidate) => candidate.account === account)
+      if (pending && pending.mentions === request.mentions && this.#running.has(pending.erasureId)) {
+        onRegistered?.(describeRunning(pending))
+      }
+      const result = await this.#runExclusively(async () => {
+        await this.#deps.flushQueuedEvents?.()
+        const plan = await this.#planner.plan(request)
+        // A repeated request needs a new erasure only if the account has appeared in new events.
+        const earlierId = pending?.erasureId ?? this.#unconfirmed.get(account)?.erasureId
+        const repeated = earlierId !== undefined && plan.events === 0 ? await this.#find(earlierId) : undefined
+        const erasure = repeated ?? (await this.#begin({ ...request, erasureId: randomUUID() }, plan, onRegistered))
+        this.#unconfirmed.delete(account)
+        return erasure
+      })
+      this.#runner.compactInBackground()
+      return result
+    } catch (error) {
+      this.#runner.scheduleRetry(error)
+      throw markErrorAsSensitive(error)
+    }
+  }
+
+  /** Like `erase`, but resolves as soon as the erasure is in the journal. A later failure is logged and retried. */
+  eraseInBackground(request: ErasureRequest): Promise<ErasureResult> {
+    const registered = Promise.withResolvers<RecordedErasure>()
+    return Promise.race([registered.promise, this.erase(request, registered.resolve)])
+  }
+
+  /**
+   * Returns the ID of a running erasure that changes events which a hold on this subject would cover.
+   * @param checkedIds The erasures to skip. This call adds the erasures that it checks.
+   */
+  async findRunningErasureOf(subject: LegalHoldSubject, checkedIds: Set<string>): Promise<string | undefined> {
+    await this.#deps.store.syncRewrites?.()
+    for (const pending of [...(await this.#journal.listPending()), ...this.#running.values().map((running) => running.pending)]) {
+      if (!checkedIds.has(pending.erasureId) && (await this.#planner.affects(pending, subject))) {
+        return pending.erasureId
+      }
+      checkedIds.add(pending.erasureId)
+    }
+    return undefined
+  }
+
+  /** Finishes the erasures that a crash has interrupted. Call this once, before serving queries. */
+  async resume(): Promise<void> {
+    await this.#runner.resume()
+    await this.#deliveryPause.end()
+    this.#isAnyRecorded ||= await this.#hasRecords()
+  }
+
+  /** Resolves when any running compaction has finished. */
+  waitForCompaction(): Promise<void> {
+    return this.#runner.waitForCompaction()
+  }
+
+  async #hasRecords(): Promise<boolean> {
+    return (await readFirstOwnEvent(this.#deps.store, erasuresStream)) !== undefined
+  }
+
+  async #find(erasureId: string): Promise<RecordedErasure | undefined> {
+    return (await this.list()).find((erasure) => erasure.erasureId === erasureId)
+  }
+
+  /** Runs a task once no other erasure is unfinished. Deliveries resume only if everything succeeds. */
+  #runExclusively<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#runner.withLock(async () => {
+      await this.#runner.finishUnfinished()
+      const result = await task()
+      await this.#deliveryPause.end()
+      return result
+    })
+  }
+
+  async #begin(
+    { erasureId, ...request }: ErasureRequest & { readonly erasureId: string },
+    plan: ErasurePlan,
+    onRegistered?: RegistrationListener,
+  ): Promise<ErasureResult> {
+    const rejection = findRejection(plan)
+    if (rejection) {
+      return rejection
+    }
+    // Planning takes a while, so more events may have been queued.
+    await this.#deps.flushQueuedEvents?.()
+    await this.#deliveryPause.begin()
+    this.#unconfirmed.set(request.account, { ...request, erasureId })
+    this.#runner.register(erasureId)
+
+    // A callback for a room that is about to be renamed must start a new stream under the old name, so it has to follow the rename.
+    using cleanup = new DisposableStack()
+    const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream?.(stream))]))
+
+    const plannedCounts = { rooms: plan.rooms, events: plan.events }
+    const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts })
+    const isResumed = pending.erasureId !== erasureId
+    const lateRejection = isResumed ? undefined : findRejection(await this.#planner.refresh(request, plan))
+    if (lateRejection) {
+      await this.#journal.end(erasureId)
+      return lateRejection
+    }
+    const work = this.#toWork(pending, isResumed ? undefined : plan.scan, (stream) => locks.get(stream)?.[Symbol.dispose]())
+    onRegistered?.(describeRunning(pending))
+    await this.#runner.run(work, { isResumed })
+    return (await this.#find(pending.erasureId))!
   }
 
   /** Starts the erasures that could not be written to the journal earlier. */
-  const beginUnconfirmed = async (): Promise<void> => {
-    for (const request of Array.from(unconfirmed.values())) {
-      if (await find(request.erasureId)) {
+  async #beginUnconfirmed(): Promise<void> {
+    for (const request of Array.from(this.#unconfirmed.values())) {
+      if (await this.#find(request.erasureId)) {
         continue
       }
-      if ('refused' in (await beginErasure(request, request.erasureId))) {
-        unconfirmed.delete(request.account)
-        logger.error(
+      if ('refused' in (await this.#begin(request, await this.#planner.plan(request)))) {
+        this.#unconfirmed.delete(request.account)
+        this.#deps.logger.error(
           { erasureId: request.erasureId },
-          `Erasure ${request.erasureId} did not begin, because the account is now in use (for example, it owns an active room). Transfer or destroy its rooms, then repeat the request.`,
+          `Erasure ${request.erasureId} did not begin, because the account is now in use or under a legal hold. Repeat the request to see what blocks it.`,
         )
       }
     }
   }
 
-  /** Removes the old events from the disk. Then marks the erasures that are no longer in the journal as done. */
-  const compact = (): Promise<void> =>
-    compactionMutex.runExclusive('compact', async () => {
-      const running = (await listRecorded()).filter(({ status }) => status === 'running')
-      const pendingIds = new Set((await journal.listPending()).map(({ erasureId }) => erasureId))
-      const applied = running.filter(({ erasureId }) => !pendingIds.has(erasureId))
-      if (applied.length === 0) {
-        return
-      }
-      await Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
-      for (const { erasureId } of applied) {
-        const id = deriveId('erasure done', erasureId)
-        await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
-      }
-    })
-
-  const retry = async (): Promise<void> => {
-    await withRewriteLock(store, async () => {
-      await continuePending()
-      await beginUnconfirmed()
-    })
-    await compact()
-    backoff.reset()
-  }
-  const scheduleRetry = (failure: unknown): void => {
-    if (shutdownSignal?.aborted || retryTimer) {
-      return
+  /** @param plannedScan The scan that the erasure was planned with. A resumed erasure has none, and searches the log again. */
+  #toWork(pending: PendingErasure, plannedScan?: AccountScan, onStreamDone?: (stream: string) => void): RewriteWork {
+    const { erasureId, position, account, mentions = getDefaultMentionPolicy(account) } = pending
+    const newIds = this.#running.get(erasureId)?.newIds ?? new Map<string, string>()
+    this.#running.set(erasureId, { pending, newIds })
+    this.#unconfirmed.set(account, pending)
+    this.#isAnyRecorded = true
+    return {
+      erasureId,
+      position,
+      requesterId: pending.by.id,
+      rewrite: async (job) => {
+        await this.#deliveryPause.begin()
+        const cutoff = plannedScan ? position : await job.appendMarker()
+        const scan = await this.#planner.scan(pending, plannedScan)
+        await replaceAccountInStreams(this.#deps.store, pending, { job, scan, cutoff, newIds, onStreamDone })
+        newIds.clear()
+      },
+      end: async ({ streams, events }, { holdIds }) => {
+        const rooms = new Set([...streams].flatMap((stream) => getRoomIdOfStream(stream) ?? [])).size
+        await this.#history.add(pending, { rooms, events }, [...holdIds])
+        await this.#deps.onErased?.(account, mentions)
+        await this.#journal.end(erasureId)
+      },
     }
-    const delayMs = backoff.next()
-    logger.error({ err: markErrorAsSensitive(failure) }, `Could not complete an erasure. Retrying in ${delayMs / 1000} s`)
-    retryTimer = setTimeout(() => {
-      retryTimer = undefined
-      if (!shutdownSignal?.aborted) {
-        retry().catch(scheduleRetry)
-      }
-    }, delayMs).unref()
   }
 
-  let runningAtLastCheck: readonly string[] = []
-  /** Takes over an erasure that is still running after two consecutive polls, because the instance that started it may have stopped. */
-  const takeoverCheck = new PeriodicTask({
-    intervalMs: takeoverCheckMs,
-    run: async () => {
-      const runningIds = (await list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId)
-      const isStalled = runningIds.some((erasureId) => runningAtLastCheck.includes(erasureId))
-      runningAtLastCheck = runningIds
-      if (isStalled) {
-        await retry().catch(scheduleRetry)
+  /** Removes the old events from the disk. Then marks the erasures that are no longer in the journal as done. */
+  async #compact(compactFiles: () => Promise<unknown>): Promise<void> {
+    const recorded = await this.#history.list()
+    const pendingIds = new Set((await this.#journal.listPending()).map(({ erasureId }) => erasureId))
+    const applied = recorded.filter(({ erasureId }) => !pendingIds.has(erasureId))
+    if (applied.some(({ status }) => status === 'running')) {
+      await compactFiles()
+    }
+    for (const { erasureId, status } of applied) {
+      this.#running.delete(erasureId)
+      if (status === 'running') {
+        await this.#history.markDone(erasureId)
       }
-    },
-    onError: (error) => {
-      // Ignore store outages. The health checks already report them, and the next poll tries again.
-      if (!(error instanceof StoreUnavailableError)) {
-        logger.error({ err: markErrorAsSensitive(error) }, 'Could not check for abandoned erasures')
-      }
-    },
-  })
-
-  return {
-    /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
-    isAnyRecorded: (): boolean => isAnyRecorded,
-    /**
-     * Lists all erasures, oldest first.
-     * @throws StoreUnavailableError
-     */
-    list,
-    /** Describes what an erasure would do, without changing anything. @throws StoreUnavailableError */
-    preview: async (subject: ErasureSubject): Promise<ErasurePreview> => {
-      const plan = await planErasure(store, subject)
-      const blockers = subject.account === deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
-      const mentions = { ...plan.mentions, items: plan.mentionItems }
-      return { rooms: plan.rooms, events: plan.events, mentions, ...(blockers.length > 0 && { blockers }) }
-    },
-    /**
-     * Erases an account. Resolves when the account ID no longer appears in API responses. Compaction removes the old data from the disk
-     * later. Repeating a failed request continues the same erasure.
-     * @throws StoreUnavailableError if the store failed. If the erasure had already started, it continues in the background.
-     */
-    erase: async (request: ErasureRequest): Promise<ErasureResult> => {
-      if (containsAccount(request.reason, request.account)) {
-        return { refused: 'reason-names-account' }
-      }
-      if (request.account === deps.adminAccount) {
-        return { refused: 'admin-account' }
-      }
-      try {
-        const result = await withRewriteLock(store, async () => {
-          await continuePending()
-          const erasure = (await findRepeated(request)) ?? (await beginErasure(request, randomUUID()))
-          unconfirmed.delete(request.account)
-          return erasure
-        })
-        compact().catch(scheduleRetry)
-        return result
-      } catch (error) {
-        scheduleRetry(error)
-        throw markErrorAsSensitive(error)
-      }
-    },
-    /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailableError */
-    resume: async (): Promise<void> => {
-      await withRewriteLock(store, continuePending)
-      await list()
-      compact().catch(scheduleRetry)
-      if (store.syncRewrites) {
-        takeoverCheck.start()
-        shutdownSignal?.addEventListener('abort', () => void takeoverCheck.stop())
-      }
-    },
-    /** Resolves when any running compaction has finished. */
-    waitForCompaction: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
+    }
   }
 }
-export type AccountErasureService = ReturnType<typeof createAccountErasureService>
+
+export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService => new AccountErasureService(deps)

@@ -1,48 +1,164 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { randomUUID } from 'node:crypto'
 import { isRoomNotFound } from '#live-engine'
 import {
+  onAirEventTypes,
   findExpiredRoomLives,
   foldRoom,
   isFact,
-  isOnAirEventType,
+  isOperationOpen,
   onAirStreamPrefix,
   parseOnAirStreamName,
-  toRoomStreamName,
-  isOperationOpen,
+  parseRoomStreamName,
   readRoomEvents,
   roomStreamPrefix,
-  type ExpiredRoomLives,
+  toOnAirStreamName,
+  toRoomStreamName,
+  type EmptiedEventData,
 } from '#room'
 import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
-import { allowlistedCallbackStreamPrefix, callbackStreams, quarantinePrefix } from '../streams.js'
-import { readWholeStream } from './own-events.js'
+import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../streams.js'
+import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } from './stream-pages.js'
 
 const dayMs = 24 * 3_600_000
-/** A scan yields to the event loop after this many events. */
-const eventsPerYield = 200
-const storedCallbackTypes = new Set(['CallbackKept', 'CallbackQuarantined', 'CallbackReplayed'])
+/** Seats that are released this soon after a room has ended belong to that room, and not to the next use of its ID. */
+const onAirGraceMs = 5 * 60_000
+const earlySeatMs = 1_000
+/** The suffix of the stream that receives an expired room's seat and presence events, as in `emptied-{uuid}-onAir`. */
+export const expiredOnAirStreamSuffix = '-onAir'
 
 /** Returns the time before which data has expired. Both `now` and the result are RFC 3339 timestamps. */
 export const getRetentionCutoff = (now: string, days: number): string => new Date(Date.parse(now) - days * dayMs).toISOString()
 
-/**
- * Returns true if the room was destroyed before the cutoff, has not been created again, and has no open operation. Retention removes all
- * data of such a room.
- */
-export const isRoomExpired = (events: readonly RecordedEvent[], cutoff: string): boolean => {
-  const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
-  return life?.status === 'destroyed' && life.updatedAt < cutoff && !operations.some(isOperationOpen)
+/** The expired events of one stream. */
+export interface ExpiredEvents {
+  readonly stream: string
+  /** Runs of consecutive revisions, in ascending order. Both ends are inclusive. */
+  readonly ranges: readonly (readonly [first: number, last: number])[]
+  /** Set if the whole stream has expired. Its events move to this stream with a random name, because a room ID may identify a person. */
+  readonly target?: string
+  /** The `data` that remains in each event. Default: an empty object. */
+  readonly data?: EmptiedEventData
 }
 
-/** Finds a room's earlier lives (creation to destruction) that ended before the cutoff. The most recent life is never included. */
-export const findExpiredLivesInStream = (events: readonly RecordedEvent[], cutoff: string): ExpiredRoomLives | undefined =>
-  findExpiredRoomLives(readRoomEvents(events, isRoomNotFound), cutoff)
+/** What retention removes from one room. */
+export interface RoomExpiry {
+  readonly roomId: string
+  /** False if the room ID is still in use, so that only earlier broadcasts have expired. */
+  readonly isWholeRoom: boolean
+  /** The number of earlier broadcasts that have expired, or 0 for a whole room. */
+  readonly lives: number
+  /** The on-air stream comes first. After a crash, the next run finds the room only if its main stream is unchanged. */
+  readonly streams: readonly ExpiredEvents[]
+}
 
-const isOlderThan = ({ metadata: { occurredAt, recordedAt } }: RecordedEvent, cutoff: string): boolean =>
-  [occurredAt, recordedAt].some((time) => typeof time === 'string' && time < cutoff)
+export const toRanges = (revisions: readonly number[]): ExpiredEvents['ranges'] => {
+  const ranges: [number, number][] = []
+  for (const revision of revisions) {
+    const last = ranges.at(-1)
+    if (last?.[1] === revision - 1) {
+      last[1] = revision
+    } else {
+      ranges.push([revision, revision])
+    }
+  }
+  return ranges
+}
 
-const isExpiredStoredCallback = (event: RecordedEvent, cutoff: string): boolean =>
-  !event.stream.startsWith(roomStreamPrefix) && storedCallbackTypes.has(event.type) && isOlderThan(event, cutoff)
+export const countExpiredEvents = (streams: readonly ExpiredEvents[]): number =>
+  streams.flatMap(({ ranges }) => ranges).reduce((total, [first, last]) => total + last - first + 1, 0)
+
+/**
+ * Selects a room's seat and presence events from before a time. Most rooms have none, so an empty stream is trusted, without the slow search
+ * of the log for events that were deleted on the server.
+ * @param target The stream to move the events to if none of them is newer.
+ */
+const selectOnAirEvents = async (log: EventLog, roomId: string, before: string, target?: string): Promise<readonly ExpiredEvents[]> => {
+  const stream = toOnAirStreamName(roomId)
+  if (!(await readLastVisibleEvent(log, stream)) || (await isForeignStream(log, stream))) {
+    return []
+  }
+  const allRevisions: number[] = []
+  const oldRevisions: number[] = []
+  let hasNewerEvents = false
+  for await (const { revision, metadata, foreign } of readStoredEvents(log, stream)) {
+    const { occurredAt } = metadata
+    allRevisions.push(revision)
+    if (typeof occurredAt === 'string' && occurredAt < before) {
+      oldRevisions.push(revision)
+    } else if (typeof occurredAt === 'string' && foreign === undefined) {
+      hasNewerEvents = true
+    }
+  }
+  return [
+    target === undefined || hasNewerEvents
+      ? { stream, ranges: toRanges(oldRevisions) }
+      : { stream, ranges: toRanges(allRevisions), target },
+  ]
+}
+
+/**
+ * Finds what has expired in a room, without regard to legal holds. A whole room has expired if it was destroyed before the cutoff, has not
+ * been created again, and has no open operation.
+ * @throws StoreUnavailableError
+ */
+export const planRoomExpiry = async (
+  log: EventLog,
+  { roomId, cutoff }: { readonly roomId: string; readonly cutoff: string },
+): Promise<RoomExpiry | undefined> => {
+  const stream = toRoomStreamName(roomId)
+  const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
+  const { life, operations } = foldRoom(events)
+  if (life?.status === 'destroyed' && life.updatedAt < cutoff && !operations.some(isOperationOpen)) {
+    const target = `${expiredRoomStreamPrefix}${randomUUID()}`
+    // A newer seat event belongs to the next broadcast, whose create has not arrived yet.
+    const onAirBefore = new Date(Math.max(Date.parse(cutoff), Date.parse(life.updatedAt) + onAirGraceMs)).toISOString()
+    const onAir = await selectOnAirEvents(log, roomId, onAirBefore, target + expiredOnAirStreamSuffix)
+    const ranges = toRanges(events.map(({ revision }) => revision))
+    return { roomId, isWholeRoom: true, lives: 0, streams: [...onAir, { stream, ranges, target }] }
+  }
+
+  const expiredLives = findExpiredRoomLives(events, cutoff)
+  if (!expiredLives) {
+    return undefined
+  }
+  const { lives, until, count, nextLifeStart, eventIds } = expiredLives
+  // A seat that was taken just before the next create, and after the last expired broadcast, counts for the next broadcast.
+  const nextLifeSeatsFromMs = Math.max(Date.parse(nextLifeStart) - earlySeatMs, Date.parse(until) + 1)
+  const onAirBefore = new Date(Math.min(nextLifeSeatsFromMs, Date.parse(nextLifeStart), Date.parse(cutoff))).toISOString()
+  const onAir = await selectOnAirEvents(log, roomId, onAirBefore)
+  const ranges = toRanges(events.filter(({ id }) => eventIds.has(id)).map(({ revision }) => revision))
+  return { roomId, isWholeRoom: false, lives: count, streams: [...onAir, { stream, ranges, data: { lives, until } }] }
+}
+
+/** Yields the events of these types that occurred before `to`, in log order. */
+export type OldEventReader = (query: { readonly types: readonly string[]; readonly to: string }) => AsyncIterable<RecordedEvent>
+
+/** Creates a reader that searches the whole log, for a program that has no index. It ends early if the signal is aborted. */
+export const createOldEventScanner = (log: EventLog, signal?: AbortSignal): OldEventReader =>
+  async function* ({ types, to }) {
+    for await (const event of log.readAll({ prefixes: callbackStreams })) {
+      if (signal?.aborted) {
+        return
+      }
+      const { recordedAt, occurredAt = recordedAt } = event.metadata
+      if (types.includes(event.type) && typeof occurredAt === 'string' && occurredAt < to) {
+        yield event
+      }
+    }
+  }
+
+/** Yields each room in which a broadcast may have ended before the cutoff. */
+export async function* findRoomsWithOldLives(readOldEvents: OldEventReader, cutoff: string): AsyncGenerator<string> {
+  const streams = new Set<string>()
+  // If the destroy callback was lost, a broadcast ends with the next create or with a reconciliation check.
+  for await (const { stream, foreign } of readOldEvents({ types: ['RoomDestroyed', 'RoomCreated', 'RoomObserved'], to: cutoff })) {
+    if (foreign === undefined && stream.startsWith(roomStreamPrefix) && !streams.has(stream)) {
+      streams.add(stream)
+      yield parseRoomStreamName(stream)
+    }
+  }
+}
 
 const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
   for await (const event of withoutForeignEvents(log).readStream(toRoomStreamName(roomId))) {
@@ -54,85 +170,25 @@ const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
 }
 
 /**
- * Creates a predicate for callbacks that expire individually, based on their age. Seat and presence events normally expire with their room.
- * They expire individually if the ledger does not know the room, as with a conference room.
+ * Yields the callbacks that expire by their own age and that no legal hold covers. Seat and presence events normally expire with their room.
+ * They expire by age if the ledger does not know the room, as with a conference room.
  */
-const createExpiredCallbackTest = (log: EventLog, cutoff: string) => {
-  const isKnownByStream = new Map<string, boolean>()
-  return async (event: RecordedEvent): Promise<boolean> => {
-    const { stream } = event
-    if (!stream.startsWith(onAirStreamPrefix)) {
-      return isExpiredStoredCallback(event, cutoff)
-    }
-    if (!isOnAirEventType(event.type) || !isOlderThan(event, cutoff)) {
-      return false
-    }
-    const isKnown = isKnownByStream.get(stream) ?? (await hasFact(log, parseOnAirStreamName(stream)))
-    isKnownByStream.set(stream, isKnown)
-    return !isKnown
-  }
-}
-
-/** Reads the log in the background, and ends early if the signal is aborted. */
-async function* scanLog(log: EventLog, prefixes: readonly string[], after: bigint, signal: AbortSignal): AsyncGenerator<RecordedEvent> {
-  let scanned = 0
-  for await (const event of log.readAll({ after, prefixes })) {
-    if (signal.aborted) {
-      return
-    }
-    yield event
-    scanned += 1
-    if (scanned % eventsPerYield === 0) {
-      await yieldToEventLoop()
-    }
-  }
-}
-
-/**
- * Reads up to `limit` expired callbacks, starting after a log position. It covers only callbacks that expire by their own age rather than
- * with a room.
- */
-export const readExpiredCallbacks = async (
+export async function* readExpiredCallbacks(
   log: EventLog,
   cutoff: string,
-  { after, limit, signal }: { readonly after: bigint; readonly limit: number; readonly signal: AbortSignal },
-): Promise<readonly RecordedEvent[]> => {
-  const events: RecordedEvent[] = []
-  const isExpiredCallback = createExpiredCallbackTest(log, cutoff)
-  for await (const event of scanLog(log, [allowlistedCallbackStreamPrefix, quarantinePrefix, onAirStreamPrefix], after, signal)) {
-    if ((await isExpiredCallback(event)) && events.push(event) === limit) {
-      break
+  readOldEvents = createOldEventScanner(log),
+): AsyncGenerator<RecordedEvent> {
+  const coverage = await HoldCoverage.load(log)
+  const isKnownByStream = new Map<string, boolean>()
+  const types = ['CallbackKept', 'CallbackQuarantined', 'CallbackReplayed', ...onAirEventTypes]
+  for await (const event of readOldEvents({ types, to: cutoff })) {
+    const { stream, foreign } = event
+    if (stream.startsWith(onAirStreamPrefix) && !isKnownByStream.has(stream)) {
+      isKnownByStream.set(stream, await hasFact(log, parseOnAirStreamName(stream)))
+    }
+    const expiresByAge = isStoredCallbackStream(stream) || isKnownByStream.get(stream) === false
+    if (expiresByAge && foreign === undefined && (await coverage.findForEvent(event)).length === 0) {
+      yield event
     }
   }
-  return events
-}
-
-/**
- * Finds the data that only `RETENTION_SCOPE=all` removes. If the signal is aborted, the result covers only part of the log.
- * @returns The number of expired lives (creation to destruction) in each room stream, and the number of expired callbacks.
- * @throws StoreUnavailableError
- */
-export const findExpiredLivesAndCallbacks = async (log: EventLog, cutoff: string, signal: AbortSignal) => {
-  const livesByStream = new Map<string, number>()
-  const checkedStreams = new Set<string>()
-  const isExpiredCallback = createExpiredCallbackTest(log, cutoff)
-  let callbacks = 0
-  for await (const event of scanLog(log, callbackStreams, -1n, signal)) {
-    const { stream, type } = event
-    if (await isExpiredCallback(event)) {
-      callbacks += 1
-    }
-    // A room's life ends with `RoomDestroyed`. If that callback was lost, the life ends with the next `RoomCreated`.
-    const mayEndLife = stream.startsWith(roomStreamPrefix) && (type === 'RoomDestroyed' || type === 'RoomCreated')
-    if (!mayEndLife || checkedStreams.has(stream) || !isOlderThan(event, cutoff)) {
-      continue
-    }
-    checkedStreams.add(stream)
-    const events = await readWholeStream(log, stream)
-    const expiredLives = findExpiredLivesInStream(events, cutoff)
-    if (expiredLives && !isRoomExpired(events, cutoff)) {
-      livesByStream.set(stream, expiredLives.count)
-    }
-  }
-  return { livesByStream, callbacks }
 }

@@ -1,18 +1,37 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { yieldIfBusy } from '#async'
 import { roomStreamPrefix } from '#room'
-import type { EventStore } from '#store'
-import { callbackStreams } from '../streams.js'
+import { loadCursorCipher, type EventLog, type RecordedEvent } from '#store'
+import { accessLogStream, allowlistedCallbackStreamPrefix, callbackStreams } from '../streams.js'
 import { getErasureId } from './erasure-recorder.js'
+import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from './own-events.js'
-import { createErasureCandidateFilter } from './rules/candidate-events.js'
+import { createErasureCandidateFilter, derivedIdPattern } from './rules/candidate-events.js'
+import { listEventFields } from './rules/event-fields.js'
+import { createWordFinder } from './rules/find-word.js'
+import { isAccountOrItsBot, listNamedAccounts } from './rules/named-accounts.js'
 
-/** The scan yields to the event loop after this many events. */
-const batchSize = 200
+const eventsPerSlice = 10_000
+const eventsPerYield = 100
+const maxSimilarAccounts = 100
 
+/** What a search of the log has found for an erasure. */
 export interface AccountScan {
-  readonly streams: ReadonlySet<string>
+  /** The streams that may refer to the account, those that the erasure has already rewritten, and all delivery progress streams. */
+  readonly streams: Set<string>
+  /** For each stream of kept callbacks, the only revisions that the erasure must read. */
+  readonly keptRevisions: Map<string, number[]>
+  /** The event IDs in the streams that can refer to a kept callback. */
+  readonly referencedIds: Set<string>
+  readonly similarAccounts: Set<string>
+  hasLegacyCursors: boolean
   /** The position of the last event that was scanned. */
-  readonly position: bigint
+  position: bigint
+}
+
+export interface ScanSubject {
+  readonly account: string
+  /** Set once the erasure has begun. */
+  readonly erasureId?: string | undefined
 }
 
 /**
@@ -38,32 +57,80 @@ export const sortStreamsForErasure = (streams: Iterable<string>): readonly strin
   return [...streams].toSorted((a, b) => getRank(a) - getRank(b))
 }
 
-/**
- * Finds the streams that an erasure must process. These are streams that may refer to the account, streams that the erasure has already
- * rewritten, and all delivery progress streams.
- * @param earlierScan a previous result to continue from, so that only newer events are scanned
- */
-export const scanForAccount = async (
-  store: EventStore,
-  { account, erasureId }: { readonly account: string; readonly erasureId: string },
-  earlierScan: AccountScan = { streams: new Set(), position: -1n },
-): Promise<AccountScan> => {
-  const isCandidate = createErasureCandidateFilter(account)
-  const streams = new Set(earlierScan.streams)
-  let { position } = earlierScan
-  let scanned = 0
-  await store.syncRewrites?.()
-  for await (const event of store.readAll({ after: earlierScan.position, prefixes: erasableStreamPrefixes })) {
-    const { stream } = event
-    const isSkipped = streams.has(stream) || !isOwnEvent(event)
-    if (!isSkipped && (isDeliveryProgressStream(stream) || getErasureId(event) === erasureId || isCandidate(event))) {
-      streams.add(stream)
-    }
-    position = event.position
-    scanned += 1
-    if (scanned % batchSize === 0) {
-      await yieldToEventLoop()
+export const createEmptyScan = (position = -1n): AccountScan => ({
+  streams: new Set(),
+  keptRevisions: new Map(),
+  referencedIds: new Set(),
+  similarAccounts: new Set(),
+  hasLegacyCursors: false,
+  position,
+})
+
+const addKeptRevisions = ({ keptRevisions }: AccountScan, stream: string, newRevisions: readonly number[]): void => {
+  const revisions = keptRevisions.get(stream) ?? []
+  revisions.push(...newRevisions)
+  keptRevisions.set(stream, revisions)
+}
+
+/** Adds the result of `scanLogSlice` to the scan that it continues. */
+export const addScanSlice = (scan: AccountScan, slice: AccountScan): void => {
+  slice.streams.forEach((stream) => scan.streams.add(stream))
+  slice.keptRevisions.forEach((revisions, stream) => addKeptRevisions(scan, stream, revisions))
+  slice.referencedIds.forEach((id) => scan.referencedIds.add(id))
+  for (const account of slice.similarAccounts) {
+    if (scan.similarAccounts.size < maxSimilarAccounts) {
+      scan.similarAccounts.add(account)
     }
   }
-  return { streams, position }
+  scan.hasLegacyCursors ||= slice.hasLegacyCursors
+  scan.position = slice.position
+}
+
+const listReferencedIds = (event: RecordedEvent): readonly string[] => {
+  const canReferToKeptCallback = event.foreign === undefined && (event.stream === accessLogStream || event.stream.startsWith('forward-'))
+  return canReferToKeptCallback ? listEventFields(event).flatMap(({ value }) => (derivedIdPattern.test(value) ? value : [])) : []
+}
+
+/** Searches the next part of the log for an account. The parts are short, so that a shutdown does not wait for the whole search. */
+export const scanLogSlice = async (
+  log: EventLog,
+  { account, erasureId = '', after }: ScanSubject & { readonly after: bigint },
+): Promise<{ readonly slice: AccountScan; readonly isLast: boolean }> => {
+  // Stored cursors contain encrypted room IDs, and each thread loads the key for itself.
+  await loadCursorCipher(log)
+  const isCandidate = createErasureCandidateFilter(account)
+  const findAccount = createWordFinder(account)
+  const isSimilar = (name: string): boolean => !isAccountOrItsBot(name, account) && findAccount(name).length > 0
+  const slice = createEmptyScan(after)
+
+  const inspect = (event: RecordedEvent): void => {
+    const { stream, revision } = event
+    listReferencedIds(event).forEach((id) => slice.referencedIds.add(id))
+    slice.hasLegacyCursors ||= hasLegacyCursor(event)
+    if (!isDeliveryProgressStream(stream) && getErasureId(event) !== erasureId && !isCandidate(event)) {
+      return
+    }
+    slice.streams.add(stream)
+    if (stream.startsWith(allowlistedCallbackStreamPrefix)) {
+      addKeptRevisions(slice, stream, [revision])
+    }
+    if (isCallbackStream(stream)) {
+      listNamedAccounts(event)
+        .filter(isSimilar)
+        .forEach((name) => slice.similarAccounts.add(name))
+    }
+  }
+
+  let count = 0
+  for await (const event of log.readAll({ after, prefixes: erasableStreamPrefixes, limit: eventsPerSlice })) {
+    if (isOwnEvent(event)) {
+      inspect(event)
+    }
+    slice.position = event.position
+    count += 1
+    if (count % eventsPerYield === 0) {
+      await yieldIfBusy()
+    }
+  }
+  return { slice, isLast: count < eventsPerSlice }
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { rewriteCursor, maskEventIdsInCursor, type EventStore, type JsonObject, type EventReplacement } from '#store'
+import { rewriteCursor, maskEventIdsInCursor, type EventStore, type JsonObject, type EventReplacement, type RecordedEvent } from '#store'
 import { isOwnEvent } from './own-events.js'
 
 /** The streams in which consumers and webhooks store their cursors. */
@@ -13,6 +13,12 @@ const legacyCursorStart = /^[M-OYZ]/
 const maskLegacyCursor = (text: string): string =>
   (legacyCursorStart.test(text) ? rewriteCursor(text, maskEventIdsInCursor) : undefined) ?? text
 
+const maskLegacyCursors = (data: JsonObject): JsonObject =>
+  JSON.parse(JSON.stringify(data), (_, value: unknown) => (typeof value === 'string' ? maskLegacyCursor(value) : value)) as JsonObject
+
+export const hasLegacyCursor = ({ stream, data }: RecordedEvent): boolean =>
+  progressStreamPrefixes.some((prefix) => stream.startsWith(prefix)) && !isDeepStrictEqual(maskLegacyCursors(data), data)
+
 /**
  * Finds stored cursors from earlier releases and computes their replacements. These cursors contain parts of event IDs, which could be
  * used to guess the erased content.
@@ -25,14 +31,8 @@ export const planLegacyCursorRewrites = async (store: EventStore, position: bigi
     if (before.position >= position) {
       break
     }
-    if (!isOwnEvent(before)) {
-      continue
-    }
-    const data = JSON.parse(JSON.stringify(before.data), (_, value: unknown) =>
-      typeof value === 'string' ? maskLegacyCursor(value) : value,
-    ) as JsonObject
-    if (!isDeepStrictEqual(data, before.data)) {
-      changes.push({ before, after: { ...before, data } })
+    if (isOwnEvent(before) && hasLegacyCursor(before)) {
+      changes.push({ before, after: { ...before, data: maskLegacyCursors(before.data) } })
     }
   }
   return changes

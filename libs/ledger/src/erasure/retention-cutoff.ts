@@ -9,7 +9,8 @@ export class RetentionCutoffTracker {
   readonly #days: number
   readonly #mutex = new KeyedMutex()
   #nextRevision = 0
-  #latest: string | undefined
+  #recorded: string | undefined
+  #inferred: string | undefined
 
   /** @param days The current retention period, or 0 if there is none. */
   constructor(log: EventLog, days: number) {
@@ -18,22 +19,27 @@ export class RetentionCutoffTracker {
   }
 
   get latest(): string | undefined {
-    return this.#latest
+    return this.#recorded ?? this.#inferred
   }
 
   /** @throws StoreUnavailableError */
   refresh(): Promise<void> {
     return this.#mutex.runExclusive('refresh', async () => {
       for await (const event of withoutForeignEvents(this.#log).readStream(erasureJournalStream, { from: this.#nextRevision })) {
-        if (event.type !== 'ErasureBegun' && this.#getCutoff(event) > (this.#latest ?? '')) {
-          this.#latest = this.#getCutoff(event)
+        if (event.type !== 'ErasureBegun') {
+          this.#addBatch(event)
         }
         this.#nextRevision = event.revision + 1
       }
     })
   }
 
-  #getCutoff({ data, metadata }: RecordedEvent): string {
-    return typeof data['before'] === 'string' ? data['before'] : getRetentionCutoff(String(metadata['recordedAt']), this.#days || 1)
+  #addBatch({ data: { before }, metadata }: RecordedEvent): void {
+    if (typeof before !== 'string') {
+      // Releases up to 98f1241 recorded only when a batch ran. Without a period, assume the shortest, which gives the latest possible cutoff.
+      this.#inferred = getRetentionCutoff(String(metadata['recordedAt']), this.#days || 1)
+    } else if (before > (this.#recorded ?? '')) {
+      this.#recorded = before
+    }
   }
 }

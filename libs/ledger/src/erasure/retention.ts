@@ -1,24 +1,31 @@
 import { randomUUID } from 'node:crypto'
-import { Backoff, PeriodicTask } from '#async'
+import { KeyedMutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { pauseFor, type RecordedEvent } from '#store'
-import { parseRoomStreamName, toOnAirStreamName, toRoomStreamName, type EmptiedEventData } from '#room'
+import { livesEmptiedEventType } from '#room'
+import { pauseFor } from '#store'
+import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { isRefusal } from '../refusal.js'
 import { expiredRoomStreamPrefix } from '../streams.js'
-import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
+import { emptyLongRoom, emptyShortRooms, emptyStreams, isLongRoom, type BatchContext } from './empty-events.js'
+import { ErasureJournal, type BatchType, type PendingBatch } from './erasure-journal.js'
+import { ErasureRecorder } from './erasure-recorder.js'
 import {
-  findExpiredLivesAndCallbacks,
-  findExpiredLivesInStream,
+  createOldEventScanner,
+  expiredOnAirStreamSuffix,
+  findRoomsWithOldLives,
   getRetentionCutoff,
-  isRoomExpired,
   readExpiredCallbacks,
+  toRanges,
+  type OldEventReader,
+  type RoomExpiry,
 } from './expired-data.js'
-import { readWholeStream } from './own-events.js'
-import { expiredOnAirStreamSuffix, RetentionBatchRunner, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
+import { inspectBatches } from './interrupted-batches.js'
+import { createLocalTaskRunner } from './log-tasks.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
-import { withRewriteLock } from './rewrite-mutex.js'
+import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
+import { toPages } from './stream-pages.js'
 
-interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDeps, 'logger' | 'retryPolicy'> {
+interface RetentionDeps extends RewriteRunnerDeps {
   /** The number of days after which data expires. 0 disables retention. */
   readonly days: number
   /**
@@ -28,6 +35,10 @@ interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDe
    */
   readonly scope?: 'rooms' | 'all'
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
+  /** Finds old events with an index. Default: a search of the whole log. */
+  readonly readOldEvents?: OldEventReader
+  /** Waits until the other instances have read the journal, so that they report a new cutoff before its data disappears. */
+  readonly waitForOtherInstances?: () => Promise<void>
 }
 
 export interface RetentionStatus {
@@ -38,207 +49,222 @@ export interface RetentionStatus {
   readonly rooms: number
 }
 
+type BatchStep = (context: BatchContext) => Promise<void>
+
 const dayMs = 24 * 3_600_000
-/** How often to check for shutdown while waiting, in milliseconds. */
-const pollIntervalMs = 500
-/** The number of expired rooms to process in one batch. */
+const pollIntervalMs = 200
 const roomsPerBatch = 200
-/** The batch size for rooms that are still in use. It is smaller than `roomsPerBatch`, because each room may have years of broadcasts. */
-const roomsWithLivesPerBatch = 50
 const callbacksPerBatch = 5_000
+/** Another instance's batch that has emptied nothing counts as abandoned after this long. */
+const maxIdleBatchAgeMs = 5 * 60_000
+/** A batch checks the holds before each room, so a new hold waits only for the room in flight. The limit applies if its instance has died. */
+const maxHoldWaitMs = 30_000
 
-/** Removes the data that is older than the retention period. The Merkle leaves remain, so every proof stays valid. */
+const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(expiredOnAirStreamSuffix)
+
+/**
+ * Removes the data that is older than the retention period. The Merkle leaves remain, so every proof stays valid. This service finds the
+ * data and divides it into batches, and `RewriteRunner` carries them out.
+ */
 export const createRetentionService = (deps: RetentionDeps) => {
-  const { store, stamp, logger, days, scope = 'rooms', roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
-  const batches = new RetentionBatchRunner(deps)
-  const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
   const stopping = new AbortController()
+  const { store, stamp, logger, days, scope = 'rooms', roomIndex } = deps
+  const { runLogTask = createLocalTaskRunner(store), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
+  const journal = new ErasureJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
-  const resume = async (): Promise<void> => {
-    await cutoffs.refresh()
-    await withRewriteLock(store, () => batches.finishInterrupted())
-  }
-  const runBatch: RetentionBatchRunner['run'] = (type, before, read) => batches.run(type, before, () => cutoffs.refresh().then(read))
+  const runMutex = new KeyedMutex()
+  const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
+  /** What each batch has emptied since the last log line. It is keyed by batch ID, so that a batch that ends twice counts once. */
+  const unloggedBatches = new Map<string, { readonly rooms: number; readonly events: number }>()
+  const sumUnlogged = (field: 'rooms' | 'events'): number => unloggedBatches.values().reduce((total, counts) => total + counts[field], 0)
+  let loggedRooms = 0
+  let endedBatches = 0
+  let compactedBatches = 0
 
-  /** Returns the events of an expired room. Returns an empty array if the room has been used since the cutoff or has an open operation. */
-  const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
-    const events = await readWholeStream(store, toRoomStreamName(roomId))
-    return isRoomExpired(events, before) ? events : []
-  }
+  const toWork = (batch: PendingBatch, step: BatchStep): RewriteWork => ({
+    ...batch,
+    requesterId: 'room-ledger',
+    rewrite: (job) => step({ store, batch, job }),
+    end: async ({ streams, events }) => {
+      unloggedBatches.set(batch.erasureId, { rooms: [...streams].filter(isEmptiedRoom).length, events })
+      await journal.endBatch(batch).finally(() => (endedBatches += 1))
+    },
+  })
 
-  /**
-   * Returns the rooms that are confirmed to have expired. The room index alone is unreliable, because it may lag and it ignores pending
-   * operations.
-   */
-  const filterExpired = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
-    const expiredIds: string[] = []
-    for (const roomId of roomIds) {
-      if ((await readIfExpired(roomId, before)).length > 0) {
-        expiredIds.push(roomId)
+  /** An interrupted batch records what it has emptied, and completes a half-emptied room. The next run finds the rest again. */
+  const loadUnfinished = async (): Promise<readonly RewriteWork[]> => {
+    const work: RewriteWork[] = []
+    for (const { batch, emptied, recordedCount } of await inspectBatches(store, await journal.listPendingBatches())) {
+      const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
+      const mayBeRunning = !isOwnBatch && store.syncRewrites && Date.parse(stamp.now()) - Date.parse(batch.requestedAt) < maxIdleBatchAgeMs
+      // Releases up to 2093a91 did not mark their batches as finished, so a batch whose events all have records is complete.
+      if (emptied.length > recordedCount || (emptied.length > 0 && (isOwnBatch || batch.longRoom))) {
+        const step: BatchStep = async (context) => {
+          emptied.forEach((event) => context.job.addRewritten(event))
+          await (batch.longRoom && emptyLongRoom(context, batch.longRoom))
+        }
+        work.push(toWork(batch, step))
+      } else if (emptied.length > 0 || !mayBeRunning) {
+        await journal.endBatch(batch)
       }
     }
-    return expiredIds
+    return work
   }
 
-  /**
-   * Reads a room's seat and presence events. Most rooms have none, so an empty stream is trusted, without the slow search of the log for
-   * events that were deleted on the server.
-   */
-  const readOnAirEvents = async (roomId: string): Promise<readonly RecordedEvent[]> => {
-    const stream = toOnAirStreamName(roomId)
-    const [first] = await Array.fromAsync(store.readStream(stream, { limit: 1 }))
-    return first ? readWholeStream(store, stream) : []
+  /** The caller must hold the runner's lock. */
+  const runBatch = async (type: BatchType, cutoff: string, step: BatchStep, longRoom?: RoomExpiry): Promise<void> => {
+    const erasureId = randomUUID()
+    const isNewCutoff = cutoffs.latest !== cutoff
+    runner.register(erasureId)
+    const batch = await journal.beginBatch(erasureId, type, cutoff, longRoom)
+    await cutoffs.refresh()
+    if (isNewCutoff) {
+      await deps.waitForOtherInstances?.()
+    }
+    await runner.run(toWork(batch, step))
   }
 
-  const emptyRooms = async (candidates: readonly string[], before: string): Promise<void> => {
-    const roomIds = await filterExpired(candidates, before)
-    if (roomIds.length === 0) {
+  /** The candidates come from an index, which may lag and ignores open operations, so each room is checked against its stream. */
+  const emptyRooms = async (type: BatchType, candidates: readonly string[], cutoff: string): Promise<void> => {
+    const coverage = await HoldCoverage.load(store)
+    const rooms: RoomExpiry[] = []
+    for (const roomId of new Set(candidates)) {
+      const room = stopping.signal.aborted ? undefined : await runLogTask('planRoomExpiry', { roomId, cutoff })
+      if (room?.isWholeRoom === (type === 'RoomsEmptied') && (await coverage.findForRoom(roomId)).length === 0) {
+        rooms.push(room)
+      }
+    }
+    const shortRooms = rooms.filter((room) => !isLongRoom(room))
+    if (shortRooms.length > 0 && !stopping.signal.aborted) {
+      await runBatch(type, cutoff, (context) => emptyShortRooms(context, shortRooms))
+    }
+    for (const room of rooms.filter(isLongRoom)) {
+      if (!stopping.signal.aborted) {
+        await runBatch(type, cutoff, (context) => emptyLongRoom(context, room), room)
+      }
+    }
+  }
+
+  /** Yields the rooms that were destroyed before the cutoff, oldest first. Waits for the index to catch up, so that no room is missed. */
+  async function* listDestroyedRooms(cutoff: string): AsyncGenerator<string> {
+    let cursor: string | undefined
+    let head = await store.head()
+    while (!stopping.signal.aborted) {
+      const isCurrent = await roomIndex.waitFor(head, pollIntervalMs)
+      const page = isCurrent ? roomIndex.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: roomsPerBatch, cursor }) : undefined
+      if (!page || isRefusal(page)) {
+        await pauseFor(pollIntervalMs, stopping.signal)
+        continue
+      }
+      const roomIds = page.items.filter(({ updatedAt }) => updatedAt < cutoff).map(({ roomId }) => roomId)
+      yield* roomIds
+      if (roomIds.length < page.items.length || page.nextCursor === null) {
+        return
+      }
+      // The cursor advances past rooms that cannot be emptied, so they do not block the rooms after them.
+      cursor = page.nextCursor
+      head = await store.head()
+    }
+  }
+
+  /** Takes the lock for one batch at a time, so that an erasure does not wait for the whole run. */
+  const forEachBatch = async <Item>(
+    items: AsyncIterable<Item>,
+    size: number,
+    run: (batch: readonly Item[]) => Promise<void>,
+  ): Promise<void> => {
+    for await (const batch of stopping.signal.aborted ? [] : toPages(items, size)) {
+      if (stopping.signal.aborted) {
+        return
+      }
+      await runner.withLock(() => run(batch))
+    }
+  }
+
+  const emptyExpiredData = async (cutoff: string): Promise<void> => {
+    await forEachBatch(listDestroyedRooms(cutoff), roomsPerBatch, (roomIds) => emptyRooms('RoomsEmptied', roomIds, cutoff))
+    if (scope !== 'all') {
       return
     }
-    await runBatch('RoomsEmptied', before, async () => {
-      const expiredEvents: ExpiredEvent[] = []
-      for (const roomId of roomIds) {
-        // The events move to a stream with a random name, because the room ID may identify a person.
-        const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
-        const roomEvents = await readIfExpired(roomId, before)
-        // Remove the seat and presence events first. After a crash, the next run finds the room only if its main stream is still there.
-        for (const event of roomEvents.length > 0 ? await readOnAirEvents(roomId) : []) {
-          expiredEvents.push({ event, stream: stream + expiredOnAirStreamSuffix })
-        }
-        for (const event of roomEvents) {
-          expiredEvents.push({ event, stream })
-        }
-      }
-      return expiredEvents
+    await forEachBatch(findRoomsWithOldLives(readOldEvents, cutoff), roomsPerBatch, (roomIds) =>
+      emptyRooms('EventsEmptied', roomIds, cutoff),
+    )
+    await forEachBatch(readExpiredCallbacks(store, cutoff, readOldEvents), callbacksPerBatch, (callbacks) => {
+      const streams = Array.from(
+        Map.groupBy(callbacks, ({ stream }) => stream),
+        ([stream, events]) => ({ stream, ranges: toRanges(events.map(({ revision }) => revision)) }),
+      )
+      return runBatch('EventsEmptied', cutoff, (context) => emptyStreams(context, streams))
     })
   }
 
-  const readExpiredLives = async (streams: readonly string[], before: string): Promise<readonly ExpiredEvent[]> => {
-    const expiredEvents: ExpiredEvent[] = []
-    for (const stream of streams) {
-      const events = await readWholeStream(store, stream)
-      const expiredLives = findExpiredLivesInStream(events, before)
-      if (!expiredLives) {
-        continue
-      }
-      // As in `emptyRooms`, the seat and presence events must be removed first.
-      for (const event of await readOnAirEvents(parseRoomStreamName(stream))) {
-        const { occurredAt } = event.metadata
-        if (typeof occurredAt === 'string' && occurredAt < expiredLives.nextLifeStart && occurredAt < before) {
-          expiredEvents.push({ event })
-        }
-      }
-      const data: EmptiedEventData = { lives: expiredLives.lives, until: expiredLives.until }
-      for (const event of events.filter(({ id }) => expiredLives.eventIds.has(id))) {
-        expiredEvents.push({ event, data })
-      }
-    }
-    return expiredEvents
-  }
-
-  const emptyLives = async (streams: readonly string[], before: string): Promise<void> => {
-    for (let from = 0; from < streams.length && !stopping.signal.aborted; from += roomsWithLivesPerBatch) {
-      const batchStreams = streams.slice(from, from + roomsWithLivesPerBatch)
-      await withRewriteLock(store, () => runBatch('EventsEmptied', before, () => readExpiredLives(batchStreams, before)))
-    }
-  }
-
-  const emptyCallbacks = async (before: string): Promise<void> => {
-    const readAfter = (after: bigint, limit: number) => readExpiredCallbacks(store, before, { after, limit, signal: stopping.signal })
-    let after = -1n
-    while (!stopping.signal.aborted) {
-      const [firstExpired] = await readAfter(after, 1)
-      if (!firstExpired) {
+  const runOnce = (): Promise<void> =>
+    runMutex.runExclusive('run', async () => {
+      if (days === 0) {
         return
       }
-      const readBatch = async () => (await readAfter(after, callbacksPerBatch)).map((event) => ({ event }))
-      await withRewriteLock(store, () => runBatch('EventsEmptied', before, readBatch))
-      after = firstExpired.position
-    }
-  }
+      const before = getCutoff()
+      await emptyExpiredData(before)
+      const [rooms, events] = [sumUnlogged('rooms'), sumUnlogged('events')]
+      loggedRooms += rooms
+      unloggedBatches.clear()
+      logger.info({ before, rooms, events }, `Retention emptied ${events} event(s) from before ${before}, including ${rooms} whole room(s)`)
+    })
 
-  /**
-   * Lists destroyed rooms, oldest first. Waits for the index to catch up, so that no room is missed.
-   * @returns undefined on shutdown
-   */
-  const listDestroyed = async (cursor: string | undefined) => {
-    const head = await store.head()
-    while (!stopping.signal.aborted) {
-      if (await roomIndex.waitFor(head, pollIntervalMs)) {
-        const page = roomIndex.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: roomsPerBatch, cursor })
-        if (!isRefusal(page)) {
-          return page
+  const runner: RewriteRunner = new RewriteRunner(
+    { ...deps, shutdownSignal: stopping.signal },
+    {
+      failureMessage: 'Could not remove all data older than RETENTION_DAYS',
+      recorder: new ErasureRecorder(store, stamp, livesEmptiedEventType),
+      listUnfinishedIds: async () => (await journal.listPendingBatches()).map(({ erasureId }) => erasureId),
+      loadUnfinished,
+      continueAfterFailure: runOnce,
+      compact: async (compactFiles) => {
+        const batchCount = endedBatches
+        if (batchCount > compactedBatches && !stopping.signal.aborted) {
+          await compactFiles()
+          compactedBatches = batchCount
         }
-        await pauseFor(pollIntervalMs, stopping.signal)
-      }
-    }
-    return undefined
-  }
-
-  const emptyAll = async (): Promise<void> => {
-    if (batches.hasFailedBatch) {
-      await resume()
-    }
-    const before = getCutoff()
-    // The cursor advances past rooms that have not expired yet, so they do not block the rooms after them.
-    let page = days > 0 ? await listDestroyed(undefined) : undefined
-    while (page) {
-      const candidates = page.items.filter(({ updatedAt }) => updatedAt < before).map(({ roomId }) => roomId)
-      await withRewriteLock(store, () => emptyRooms(candidates, before))
-      const nextCursor = candidates.length === page.items.length ? page.nextCursor : null
-      page = nextCursor === null ? undefined : await listDestroyed(nextCursor)
-    }
-    if (days > 0 && scope === 'all') {
-      const { livesByStream, callbacks } = await findExpiredLivesAndCallbacks(store, before, stopping.signal)
-      await emptyLives([...livesByStream.keys()], before)
-      if (callbacks > 0) {
-        await emptyCallbacks(before)
-      }
-    }
-  }
-
-  let emptying = Promise.resolve()
-  const runOnce = async (): Promise<void> => {
-    emptying = emptyAll()
-    await emptying
-    if (!stopping.signal.aborted) {
-      await batches.compact()
-    }
-  }
-  const backoff = new Backoff(retryPolicy)
-  let nextRunInMs = dayMs
-  const task: PeriodicTask = new PeriodicTask({
+      },
+    },
+  )
+  const task = new PeriodicTask({
     runOnStart: true,
-    intervalMs: () => nextRunInMs,
-    run: async () => {
-      await runOnce()
-      backoff.reset()
-      nextRunInMs = dayMs
-      // If retention is disabled, this task runs only once. That run compacts the store in case `resume` has finished an interrupted batch.
-      if (days === 0) {
-        void task.stop()
-      }
-    },
-    onError: (error) => {
-      nextRunInMs = backoff.next()
-      logger.error({ err: error }, `Could not remove all data older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
-    },
+    intervalMs: dayMs,
+    run: () => runOnce().then(() => runner.compactInBackground()),
+    onError: (error) => runner.scheduleRetry(error),
   })
+
   return {
     /** Returns null if retention is disabled and rooms are stored indefinitely. */
-    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms: batches.emptiedRooms }),
+    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms: loggedRooms + sumUnlogged('rooms') }),
     /** Returns the latest cutoff at which any instance or release has emptied data, or undefined if none has. It does not read the store. */
     expiredBefore: (): string | undefined => cutoffs.latest,
     /** Updates `expiredBefore` with the work of other instances. @throws StoreUnavailableError */
     refresh: (): Promise<void> => cutoffs.refresh(),
-    /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailableError */
-    resume,
+    /** Finishes the batches that a crash has interrupted. Call this before serving queries. @throws StoreUnavailableError */
+    resume: async (): Promise<void> => {
+      await cutoffs.refresh()
+      await runner.resume()
+    },
+    /** Waits for the batches that any instance is running now, because they may not have seen a new hold. @throws StoreUnavailableError */
+    waitForRunningBatches: async (): Promise<void> => {
+      const deadline = performance.now() + maxHoldWaitMs
+      const isWorthWaiting = ({ erasureId }: PendingBatch): boolean =>
+        performance.now() < deadline || runner.getJob(erasureId)?.phase === 'rewriting'
+      let running = await journal.listPendingBatches()
+      while (running.some(isWorthWaiting) && !stopping.signal.aborted) {
+        await pauseFor(pollIntervalMs, stopping.signal)
+        const pendingIds = new Set((await journal.listPendingBatches()).map(({ erasureId }) => erasureId))
+        running = running.filter(({ erasureId }) => pendingIds.has(erasureId))
+      }
+    },
     start: (): void => task.start(),
+    /** Waits for the current batch to finish or stop. It does not wait for compaction, which can take much longer. */
     stop: async (): Promise<void> => {
       stopping.abort()
-      // Shutdown waits for the current batch. It does not wait for compaction, which can take much longer.
       void task.stop()
-      await emptying.catch(() => undefined)
+      await runMutex.runExclusive('run', async () => undefined)
     },
   }
 }

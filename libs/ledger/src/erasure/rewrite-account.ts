@@ -1,107 +1,111 @@
 import { randomUUID } from 'node:crypto'
-import { parseRoomStreamName, roomStreamPrefix } from '#room'
-import { withoutForeignEvents, type EventStore, type RecordedEvent, type EventReplacement } from '#store'
+import { getRoomIdOfStream, roomStreamPrefix } from '#room'
+import { readFirstOwnEvent, type EventStore, type EventReplacement } from '#store'
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
 import { accessLogStream } from '../streams.js'
-import { planLegacyCursorRewrites } from './legacy-cursors.js'
+import { openErasableStream } from './erasable-stream.js'
 import { createEraser } from './eraser.js'
 import type { PendingErasure } from './erasure-journal.js'
-import { planErasure } from './erasure-plan.js'
-import { isCallbackStream, sortStreamsForErasure } from './find-account.js'
 import { getErasureId } from './erasure-recorder.js'
-import { readWholeStream } from './own-events.js'
-import { rewriteWithRetry } from './rewrite-with-retry.js'
-
-/**
- * The changes that an erasure has made in this process, across all attempts. Failed writes are included, because they may have taken
- * effect.
- */
-export interface ErasureChanges {
-  /** The changed streams. A renamed stream is listed under both its old and its new name. */
-  readonly streams: Set<string>
-  /** New event IDs by old ID. */
-  readonly ids: Map<string, string>
-}
+import { isCallbackStream, sortStreamsForErasure, type AccountScan } from './find-account.js'
+import { planLegacyCursorRewrites } from './legacy-cursors.js'
+import type { RewriteJob } from './rewrite-job.js'
+import { readStoredEvents, toPages, type EventPage } from './stream-pages.js'
 
 interface RewriteOptions {
-  readonly streams: ReadonlySet<string>
-  /** The log position at which this attempt began. Later events are not changed. */
+  readonly job: RewriteJob
+  readonly scan: AccountScan
+  /** The log position at which this attempt began. */
   readonly cutoff: bigint
-  /** The changes from earlier attempts. This attempt adds its own changes to them. */
-  readonly changes: ErasureChanges
+  /** New event IDs by old ID, from earlier attempts. This attempt adds its own. */
+  readonly newIds: Map<string, string>
+  /** Called when a stream has been rewritten. */
+  readonly onStreamDone?: (stream: string) => void
 }
 
-/**
- * Redacts the idempotency records of erased requests. Each record contains a hash of the request, which could be used to guess the
- * account.
- */
-const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
-  const requests = erasedEvents.filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
-  await rewriteWithRetry(store, async () => {
-    const claims: EventReplacement[] = []
-    for (const { data } of requests) {
-      for await (const before of withoutForeignEvents(store).readStream(getIdempotencyStreamName(String(data['operationId'])), {
-        limit: 1,
-      })) {
-        const claim = { ...before.data, sha256: erasedRequestHash, roomId: data['roomId']! }
-        claims.push({ before, after: { ...before, id: randomUUID(), data: claim } })
-      }
+/** The idempotency record of an erased request contains a hash of the request, which could be used to guess the account. */
+const planClaimRewrites = async (store: EventStore, erasedEvents: EventPage): Promise<readonly EventReplacement[]> => {
+  const claims: EventReplacement[] = []
+  for (const { data } of erasedEvents.filter((event) => 'requestedBy' in event.data && 'operationId' in event.data)) {
+    const before = await readFirstOwnEvent(store, getIdempotencyStreamName(String(data['operationId'])))
+    if (before) {
+      const claim = { ...before.data, sha256: erasedRequestHash, roomId: data['roomId']! }
+      claims.push({ before, after: { ...before, id: randomUUID(), data: claim } })
     }
-    return claims
-  })
+  }
+  return claims
+}
+
+/** Returns true for a room's stream that began after the erasure did. Its events are new data. */
+const isNewRoomStream = async (store: EventStore, stream: string, pending: PendingErasure): Promise<boolean> => {
+  const [first] = getRoomIdOfStream(stream) === undefined ? [] : await Array.fromAsync(readStoredEvents(store, stream, [0]))
+  return first !== undefined && first.position > pending.position
 }
 
 /**
- * Replaces the account with its alias in the given streams. Safe to repeat after a failure at any point.
- * @returns the names of these streams after the rewrite, which renames a stream if its room ID changes
+ * Replaces the account with its alias in the streams that the scan found. Safe to repeat after a failure at any point.
  * @throws StoreUnavailableError
  */
-export const replaceAccountInStreams = async (
-  store: EventStore,
-  pending: PendingErasure,
-  { streams, cutoff, changes }: RewriteOptions,
-): Promise<ReadonlySet<string>> => {
-  const eraser = createEraser(pending, changes.ids)
-  const read = (stream: string): Promise<RecordedEvent[]> => readWholeStream(store, stream)
-  const isResumed = cutoff > pending.position
-  const blockers = isResumed ? (await planErasure(store, pending, streams)).blockers : []
-  const roomsInUse = blockers.map(({ roomId }) => roomId)
+export const replaceAccountInStreams = async (store: EventStore, pending: PendingErasure, options: RewriteOptions): Promise<void> => {
+  const { job, scan, cutoff, newIds, onStreamDone } = options
+  const eraser = createEraser({ ...pending, referencedIds: scan.referencedIds }, newIds)
 
-  /**
-   * Reads the events to erase. A resumed erasure also covers events that were written during the interruption, such as access log entries.
-   * The exception is a room that was created or became active again in the meantime, because its later events count as new data.
-   */
-  const readErasable = async (stream: string): Promise<readonly RecordedEvent[]> => {
-    const events = await read(stream)
-    const isNew = events.every(({ position }) => position > pending.position)
-    const hasNewData = stream.startsWith(roomStreamPrefix) && (isNew || roomsInUse.includes(parseRoomStreamName(stream)))
-    const end = hasNewData ? pending.position : cutoff
-    return events.filter(({ position }) => position < end)
+  const openStream = async (stream: string) => {
+    const { newName, blockers, readPages } = await openErasableStream(store, stream, {
+      eraser,
+      scan,
+      findsBlockers: cutoff > pending.position,
+    })
+    // A resumed erasure also covers events that were written during the interruption, except in a room that is in use again.
+    const end = blockers.length > 0 ? pending.position : cutoff
+    // A renamed stream moves as a whole. An event left behind would need a new revision, which would change its Merkle leaf.
+    return { newName, readPages: () => readPages(newName === stream ? end : undefined) }
   }
 
-  let orderedStreams = sortStreamsForErasure(streams)
+  const assignIds = async (stream: string): Promise<void> => {
+    for await (const _page of (await openStream(stream)).readPages()) {
+      job.throwIfStopping()
+    }
+  }
+
+  const rewriteStream = async (stream: string): Promise<string> => {
+    const { newName, readPages } = await openStream(stream)
+    using _lock = newName === stream ? undefined : store.lockStream?.(stream)
+    await job.rewriteStream(stream, async function* () {
+      for await (const { events, replacements } of readPages()) {
+        events.filter((event) => getErasureId(event) === pending.erasureId).forEach((event) => job.addRewritten(event))
+        yield replacements
+      }
+    })
+    return newName
+  }
+
+  // A half-moved room must be complete under its new name before that stream is analyzed, so the new names come last.
+  const hasAlias = (stream: string): number => Number(stream.includes(pending.alias))
+  let streams: string[] = []
+  for (const stream of sortStreamsForErasure([...scan.streams].toSorted((a, b) => hasAlias(a) - hasAlias(b)))) {
+    if (!(await isNewRoomStream(store, stream, pending))) {
+      streams.push(stream)
+    }
+  }
   // The access log refers to events by ID, and a crash would lose the mapping from old IDs to new IDs. Compute the new IDs without writing
   // anything, and rewrite the access log first.
-  if (streams.has(accessLogStream)) {
-    for (const stream of orderedStreams.filter(isCallbackStream)) {
-      await eraser.eraseIn(await readErasable(stream))
+  if (scan.streams.has(accessLogStream)) {
+    for (const stream of streams.filter(isCallbackStream)) {
+      await assignIds(stream)
     }
-    orderedStreams = [accessLogStream, ...orderedStreams.filter((stream) => stream !== accessLogStream)]
+    streams = [accessLogStream, ...streams.filter((stream) => stream !== accessLogStream)]
   }
 
-  const currentNames = new Set<string>()
-  for (const stream of orderedStreams) {
-    changes.streams.add(stream)
-    const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
-    const currentName = rewritten[0]?.after.stream ?? stream
-    changes.streams.add(currentName)
-    currentNames.add(currentName)
-    if (currentName.startsWith(roomStreamPrefix)) {
-      // Reread the stream, because an earlier attempt may have rewritten its events but failed before redacting their idempotency records.
-      const erasedEvents = (await read(currentName)).filter((event) => getErasureId(event) === pending.erasureId)
-      await redactClaims(store, erasedEvents)
+  for (const stream of streams) {
+    const newName = await rewriteStream(stream)
+    onStreamDone?.(stream)
+    // Reread the room, because an earlier attempt may have rewritten its requests but not their idempotency records.
+    for await (const page of toPages(job.readRewritten(newName.startsWith(roomStreamPrefix) ? [newName] : []))) {
+      await job.rewritePage(() => planClaimRewrites(store, page))
     }
   }
-  await rewriteWithRetry(store, () => planLegacyCursorRewrites(store, cutoff))
-  return currentNames
+  if (scan.hasLegacyCursors) {
+    await job.rewritePage(() => planLegacyCursorRewrites(store, cutoff))
+  }
 }

@@ -12,6 +12,7 @@ import {
   allowlistedCallbackStreamPrefix,
   erasuresStream,
   expiredRoomStreamPrefix,
+  legalHoldsStream,
   quarantinePrefix,
 } from '../streams.js'
 
@@ -58,6 +59,13 @@ const recordOf =
     isObject(value) && Object.values(value).every(check)
 
 const requester = objectWith({ kind: isString, id: isString })
+const legalHold: Shape = {
+  holdId: isString,
+  roomId: optional(isString),
+  account: optional(isString),
+  reason: isText,
+  requestedBy: requester,
+}
 const ofErasure: Shape = { erasureId: isString }
 
 const storedCallback = allOf(
@@ -114,6 +122,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
       ErasureCompleted: ofErasure,
       SubjectErased: allOf(withShape('data', ofErasure), withShape('metadata', { remains: optional(arrayOf(isString)) })),
     }),
+    [legalHoldsStream]: audited({ LegalHoldPlaced: legalHold, LegalHoldReleased: legalHold }),
     [restoresStream]: (event: RecordedEvent) => (parseRestoreRecord(event) ? undefined : 'the event is not a restore record'),
 
     [ledgerStreamName]: unaudited({ LedgerBegun: { sdkAppId: isNumber, isSandbox: optional(isBoolean) } }),

@@ -1,5 +1,5 @@
 /** All permission scopes. `metrics:read` grants access only to `/metrics`, and has no effect unless METRICS_SCOPE is set to that scope. */
-export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin', 'metrics:read'] as const
+export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'audit:hold', 'admin', 'metrics:read'] as const
 export type Scope = (typeof scopes)[number]
 
 /** The scopes that a route requires. With an array, the credential needs all of them. With `oneOf`, it needs at least one. */

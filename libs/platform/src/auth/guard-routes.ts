@@ -60,7 +60,9 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   fastify.addHook('onRoute', (route) => {
     const configuredScope = getConfiguredScope(route.url)
     const { access = 'public' } = route.config ?? {}
-    const isRecorded = Array.isArray(access) && access.some((scope) => options.accessLog?.scopes.includes(scope))
+    const isRecordedScope = (scope: Scope): boolean => options.accessLog?.scopes.includes(scope) ?? false
+    const isRecorded =
+      typeof access === 'object' && ('oneOf' in access ? access.oneOf.every(isRecordedScope) : access.some(isRecordedScope))
     route.config = { ...route.config, effectiveAccess: configuredScope === undefined ? access : [configuredScope], isRecorded }
     if (isRecorded) {
       route.onSend = [awaitAccessLog, route.onSend ?? []].flat()

@@ -75,6 +75,16 @@ export const problemTypes = {
     'Account in use',
     'The account owns an active room, the erasure would rename an active room, or an open operation names the account. The next callback would store the account again, so transfer or destroy those rooms first. `LIVE_ADMIN_ACCOUNT` is always in use.',
   ),
+  'legal-hold': define(
+    409,
+    'Under legal hold',
+    'The erasure would change events that a legal hold covers, so nothing was changed. `holdIds` lists the holds.',
+  ),
+  'erasure-running': define(
+    409,
+    'Erasure already running',
+    'An erasure is already changing events that the legal hold would cover. Place the hold when the erasure is done.',
+  ),
   'drift-not-held': define(
     409,
     'Drift scan not on hold',

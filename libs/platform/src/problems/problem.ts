@@ -8,6 +8,7 @@ export interface ProblemOptions {
   readonly errors?: Readonly<Record<string, readonly string[]>> | undefined
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string; readonly requestId?: string } | undefined
   readonly operationId?: string | undefined
+  readonly holdIds?: readonly string[] | undefined
   /** The value of the `Retry-After` header, in seconds. */
   readonly retryAfter?: number | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
@@ -32,9 +33,20 @@ export class Problem extends Error {
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
-    const { type, detail, errors, vendor, operationId } = this.options
+    const { type, detail, errors, vendor, operationId, holdIds } = this.options
     const { title, status } = problemTypes[type]
-    return { type: `/problems/${type}`, title, status, detail, instance: toUriReference(instance), requestId, errors, vendor, operationId }
+    return {
+      type: `/problems/${type}`,
+      title,
+      status,
+      detail,
+      instance: toUriReference(instance),
+      requestId,
+      errors,
+      vendor,
+      operationId,
+      holdIds,
+    }
   }
 }
 

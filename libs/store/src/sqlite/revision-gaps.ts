@@ -1,12 +1,12 @@
 import type { DatabaseSync } from 'node:sqlite'
 
 // A skipped revision in a stream normally indicates corruption. However, the `migrate` command skips the revisions of events that
-// EventStoreDB has scavenged. The `revision_gaps` table records the position of the first event after each such skip. The table is created
-// only when it is first needed.
+// EventStoreDB has scavenged, and a stream that is moving page by page lacks its first events. The `revision_gaps` table records the position
+// of the first event after each such skip. The table is created only when it is first needed.
 
 export const recordRevisionGapBefore = (db: DatabaseSync, position: number): void => {
   db.exec('CREATE TABLE IF NOT EXISTS revision_gaps (position INTEGER PRIMARY KEY)')
-  db.prepare('INSERT INTO revision_gaps VALUES (?)').run(position)
+  db.prepare('INSERT OR IGNORE INTO revision_gaps VALUES (?)').run(position)
 }
 
 export const hasRevisionGapBefore = (db: DatabaseSync, position: bigint): boolean => {

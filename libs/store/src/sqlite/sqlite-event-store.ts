@@ -15,6 +15,7 @@ import { openStoreFile, type StoreFile } from './open-file.js'
 import { openCommitChannel, eventsRewrittenMessage } from './open-log.js'
 import { createSqliteLogReader, wrapReaderWithErrorHandling } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
+import { StreamLocks } from './stream-locks.js'
 import { translateSqliteError } from './errors.js'
 
 export interface SqliteEventStoreOptions {
@@ -55,12 +56,6 @@ const maxCachedRevisions = 10_000
  */
 const notificationDelay = { initialMs: 20, maxMs: 100 }
 
-/**
- * The target number of events per rewrite transaction. Each transaction waits for the disk and blocks other work. A stream is always
- * rewritten in a single transaction, so a long stream can exceed this number.
- */
-const eventsPerRewrite = 200
-
 /** The delay between attempts to replace the file with its compacted copy. Each failed attempt blocks the event loop for 100 ms. */
 const replaceRetryDelay = { initialMs: 50, maxMs: 1_000 }
 /** How long compaction tries to replace the file. After that, it discards its copy and waits until the file is no longer in use. */
@@ -87,6 +82,7 @@ export const createSqliteEventStore = (
   })
   let connection = prepareConnection()
   const mutex = new KeyedMutex()
+  const streamLocks = new StreamLocks()
   let lastWriteAt = -Infinity
   /** Caches the latest revision of each stream that `revisionOf` was called for. */
   const revisions = new LRUCache<string, number>({ max: maxCachedRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
@@ -138,11 +134,24 @@ export const createSqliteEventStore = (
   const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, markCorrupted)
   const log = createPagedEventLog(reader, growth, closing.signal)
 
-  const rewriteBatch = async (replacements: readonly EventReplacement[]): Promise<void> => {
+  const findHalfMovedStreams = (replacements: readonly EventReplacement[]): readonly string[] => {
+    const moves = replacements.filter(({ before, after }) => before.stream !== after.stream)
+    const lastMovedRevisions = new Map(moves.map(({ before }) => [before.stream, before.revision]))
+    return [...lastMovedRevisions].filter(([stream, revision]) => reader.revisionOf(stream) > revision).map(([stream]) => stream)
+  }
+
+  const rewriteBatch = async (replacements: readonly EventReplacement[]): Promise<boolean> => {
     assertOpen()
+    const halfMovedStreams = findHalfMovedStreams(replacements)
+    if (!halfMovedStreams.every((stream) => streamLocks.isLocked(stream))) {
+      return false
+    }
     connection.assertSameFile()
     try {
-      connection.writer.rewrite(replacements.map(({ after }) => after))
+      connection.writer.rewrite(
+        replacements.map(({ after }) => after),
+        halfMovedStreams,
+      )
       revisions.clear()
       log.invalidation.invalidate([...new Set(replacements.flatMap(({ before, after }) => [before.stream, after.stream]))])
       commitChannel.postMessage(eventsRewrittenMessage)
@@ -150,6 +159,7 @@ export const createSqliteEventStore = (
       throw translateSqliteError(error)
     }
     await yieldToEventLoop()
+    return true
   }
 
   /** Replaces the database file with its compacted copy. Returns false if the file is still in use after `replaceTimeoutMs`. */
@@ -215,7 +225,10 @@ export const createSqliteEventStore = (
     },
     append: async (stream, events, expected) => {
       const append = prepareAppend(stream, events, expected)
-      return retryWhileBusy(() => {
+      return retryWhileBusy(async () => {
+        while (streamLocks.isLocked(stream)) {
+          await streamLocks.waitForRelease(stream)
+        }
         assertOpen()
         return groupCommit.append(append)
       })
@@ -230,19 +243,12 @@ export const createSqliteEventStore = (
         if (replacements.some(({ after }) => after.position === head)) {
           throw new TypeError('The last event of the log cannot be rewritten')
         }
-        let batch: EventReplacement[] = []
-        for (const streamReplacements of Map.groupBy(replacements, ({ after }) => after.stream).values()) {
-          batch = batch.concat(streamReplacements)
-          if (batch.length >= eventsPerRewrite) {
-            await rewriteBatch(batch)
-            batch = []
-          }
-        }
-        if (batch.length > 0) {
-          await rewriteBatch(batch)
-        }
-        return true
+        return retryWhileBusy(() => rewriteBatch(replacements))
       }),
+    lockStream: (stream) => {
+      groupCommit.flush()
+      return streamLocks.acquire(stream)
+    },
     compact: async () => {
       try {
         // Release the mutex while waiting, so that another program's open transaction does not block later erasures.

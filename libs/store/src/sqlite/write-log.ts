@@ -58,14 +58,18 @@ export interface CommitResult {
 export interface SqliteLogWriter {
   /** Checks and writes the appends in one transaction. Each append succeeds or conflicts independently. */
   write(appends: readonly PreparedAppend[]): CommitResult
-  /** Overwrites the events at the same positions, in one transaction. */
-  rewrite(events: readonly RecordedEvent[]): void
+  /**
+   * Overwrites the events at the same positions, in one transaction.
+   * @param halfMovedStreams The streams that lose their first events, and keep later ones.
+   */
+  rewrite(events: readonly RecordedEvent[], halfMovedStreams: readonly string[]): void
   /** Commits a transaction that writes one page without changing any data. */
   tryWrite(): void
 }
 
 export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
   const selectLastInStream = db.prepare('SELECT revision, position FROM events WHERE stream = ? ORDER BY revision DESC LIMIT 1')
+  const selectFirstInStream = db.prepare('SELECT position FROM events WHERE stream = ? ORDER BY revision LIMIT 1')
   const selectPosition = db.prepare('SELECT position FROM events WHERE stream = ? AND revision = ?')
   const selectRevisionById = db.prepare('SELECT revision FROM events WHERE stream = ? AND id = ?')
   const selectLastPosition = db.prepare('SELECT max(position) AS position FROM events')
@@ -130,7 +134,7 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
 
   return {
     write: (appends) => inTransaction(db, () => writeAll(appends)),
-    rewrite: (events) =>
+    rewrite: (events, halfMovedStreams) =>
       inTransaction(db, () => {
         for (const event of events) {
           const { stream, revision, type } = event
@@ -140,6 +144,9 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
           const metadata = JSON.stringify(event.metadata)
           const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
           updateEvent.run(stream, id, type, data, metadata, checksum, position, revision)
+        }
+        for (const stream of halfMovedStreams) {
+          recordRevisionGapBefore(db, Number(selectFirstInStream.get(stream)!['position']))
         }
       }),
     tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${queryStoreFormat(db)}`)),

@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
-import { erasuresStream, getTimelineAtRevision, isRefusal, planErasure, type RoomLedger } from '#ledger'
+import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import { readLastOwnEvent, type EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -37,6 +37,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
     private readonly checkpoints: CheckpointsService,
+    private readonly erasurePlanner: ErasurePlanner,
   ) {}
 
   async execute({ options }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
@@ -76,7 +77,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const origin = this.signingKey.verifier.name
     const source = { store: this.store, log: this.auditLog }
     const selection = {
-      subjectEventIds: subject === undefined ? undefined : (await planErasure(this.store, { account: subject })).eventIds,
+      subjectEventIds: subject === undefined ? undefined : await this.erasurePlanner.listEventIds(subject),
       filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
       notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),
       missingEvents: this.checkpoints.listMissingEvents(),

@@ -133,6 +133,16 @@ const problems: {
     errors: { account: ['is LIVE_ADMIN_ACCOUNT'] },
   }),
   'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
+  'legal-hold': ({ holdIds }) => ({
+    type: 'legal-hold',
+    detail: `The erasure would change events that are under ${holdIds.length} legal hold(s), so nothing was changed. Repeat the request after their release.`,
+    holdIds,
+  }),
+  'erasure-running': ({ erasureId }) => ({
+    type: 'erasure-running',
+    detail: `Erasure ${erasureId} is already changing these events, and cannot be stopped. To preserve what remains, place the hold when the erasure is done.`,
+  }),
+  'unknown-hold': ({ holdId }) => ({ type: 'not-found', detail: `Legal hold ${JSON.stringify(holdId)} was not found.` }),
   'unknown-erasure': ({ erasureId }) => ({ type: 'not-found', detail: `Erasure ${JSON.stringify(erasureId)} was not found.` }),
   'drift-not-held': ({ state, decision }) => ({
     type: 'drift-not-held',

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import {
-  describeKeptMentions,
+  describeUnerasedData,
   type AccountErasureService,
   type ErasurePreview,
   type ErasureRequest,
@@ -36,6 +36,8 @@ export class EraseAccountCommand extends Command<ErasureResult | ApiErrorResult>
   constructor(
     readonly request: ErasureRequest,
     readonly isDryRun: boolean,
+    /** Return as soon as the erasure is durably registered. */
+    readonly isAsync = false,
   ) {
     super()
   }
@@ -49,13 +51,15 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand>
     private readonly beforeHooks: BeforeHookService,
   ) {}
 
-  async execute({ request, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
+  async execute({ request, isDryRun, isAsync }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
     // A dry run does not drain the inbox, but it counts the hooks that are on their way to the store.
     await this.beforeHooks.flush()
-    const result = isDryRun ? await this.erasures.preview(request) : await this.erasures.erase(request)
+    const result = isDryRun
+      ? await this.erasures.preview(request)
+      : await (isAsync ? this.erasures.eraseInBackground(request) : this.erasures.erase(request))
     if ('refused' in result) {
       return result
     }
-    return { ...result, remaining: [...(await this.erasureService.remainingSteps(isDryRun)), ...describeKeptMentions(result.mentions)] }
+    return { ...result, remaining: [...(await this.erasureService.remainingSteps(isDryRun)), ...describeUnerasedData(result)] }
   }
 }

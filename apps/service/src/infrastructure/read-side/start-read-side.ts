@@ -3,7 +3,7 @@ import type { Logger } from 'pino'
 import { openAuditLogReader } from '#audit'
 import { openIndexReader } from '#index'
 import { serveProjectors, startProjectorThread, type ProjectorThread } from '#index/derived'
-import { merkleTreeStreams } from '#ledger'
+import { merkleTreeStreams, type LogTaskRunner } from '#ledger'
 import type { EventStore } from '#store'
 import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings } from './thread.js'
 
@@ -13,13 +13,14 @@ import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings 
  * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
-  const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger, store.invalidation)
+  const { getProjector, runTask, stop } = await startProjectorThread(() => spawn(settings), logger, store.invalidation)
   return {
     roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger)),
     auditLog: openAuditLogReader(getProjector('audit'), {
       ...getReadModelFileOptions('audit', settings, store, logger),
       streams: merkleTreeStreams,
     }),
+    runLogTask: runTask as LogTaskRunner,
     /** Stops the worker thread. Call this after all readers have stopped. */
     stop,
   }

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { openIndexWriter } from '#index'
-import { merkleTreeStreams } from '#ledger'
+import { createLocalTaskRunner, merkleTreeStreams } from '#ledger'
 import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
@@ -35,7 +35,8 @@ export const createProjectorFactory =
     const roomIndex = cleanup.adopt(await openIndexWriter(indexOptions), (resource) => resource.stop())
     const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams })
     cleanup.move()
-    return { projectors: { directory: roomIndex, audit: auditLog }, store }
+    const runTask = createLocalTaskRunner(store) as (task: string, input: unknown) => Promise<unknown>
+    return { projectors: { directory: roomIndex, audit: auditLog }, store, runTask }
   }
 
 const workerOptions = workerData as { readonly readSide?: ReadSideSettings } | null

@@ -11,15 +11,15 @@ import { readCallbackValues } from './stored-callback.js'
 /** Matches an escape that could hide a printable ASCII character from a plain text search, such as `%61` or `\u0061` for `a`. */
 const escapedAscii = /\\u00[2-7]|%[2-7]/i
 /** Matches a version 5 UUID, which is the kind of event ID that an erasure replaces. */
-const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
+export const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
 
 /**
  * Creates a predicate that returns true if an event may refer to the account, so that the erasure must examine its stream. The predicate
- * sees only one event, so the erasure may still find nothing to change.
+ * sees only one event, and also matches similar accounts, so the erasure may still find nothing to change.
  */
 export const createErasureCandidateFilter = (account: string): ((event: RecordedEvent) => boolean) => {
   const findAccount = createWordFinder(account)
-  const containsAccount = (text: string): boolean => findAccount(text).length > 0
+  const containsAccount = (text: string): boolean => text === account || findAccount(text).length > 0
   const cursorContainsAccount = (value: string): boolean =>
     renameRoomsInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
   /** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
@@ -45,9 +45,6 @@ export const createErasureCandidateFilter = (account: string): ((event: Recorded
       return false
     }
     const isCandidateField = ({ kind, value }: ReturnType<typeof listEventFields>[number]): boolean => {
-      if (kind === 'account') {
-        return value === account
-      }
       if (kind === 'other') {
         return (event.type === accessEventType && derivedIdPattern.test(value)) || cursorContainsAccount(value)
       }
@@ -56,8 +53,8 @@ export const createErasureCandidateFilter = (account: string): ((event: Recorded
     return (
       containsAccount(getRoomIdOfStream(event.stream) ?? '') ||
       listEventFields(event).some(isCandidateField) ||
-      readCallbackValues(event).some((value) =>
-        isAccountValue(value) ? value.text === account : (isRoomIdValue(value) || isTextValue(value)) && containsAccount(value.text),
+      readCallbackValues(event).some(
+        (value) => (isAccountValue(value) || isRoomIdValue(value) || isTextValue(value)) && containsAccount(value.text),
       )
     )
   }

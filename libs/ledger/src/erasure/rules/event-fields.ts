@@ -36,7 +36,7 @@ const parameterKinds = toKindMap({
   room: ['roomId'],
   'credential-filter': ['by'],
   other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
-    format bom types kind reviewed routine lateMs automatic dryRun status sort order count ids checkpoint`.split(/\s+/),
+    format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint`.split(/\s+/),
 })
 
 /** Returns the kind of a path or query parameter in the access log. An unknown parameter can contain any text. */

@@ -11,10 +11,12 @@ const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(
 /**
  * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
  * that order. Otherwise, the room's owner trail could change. For example, an event between `3a…` and `9f…` gets a new ID in that range.
+ * @param listOtherIds Lists the IDs of the stream's other events with this `occurredAt`, if `events` is only one page.
  */
 export const assignNewIds = async (
   events: readonly RecordedEvent[],
   redactedEvents: ReadonlySet<RecordedEvent>,
+  listOtherIds: (occurredAt: unknown) => readonly string[] = () => [],
 ): Promise<ReadonlyMap<string, string>> => {
   const eventsByTime = new Map<unknown, RecordedEvent[]>()
   await forEachWithoutBlocking(events, (event) => {
@@ -24,13 +26,14 @@ export const assignNewIds = async (
   })
 
   const ids = new Map<string, string>()
-  await forEachWithoutBlocking(eventsByTime.values(), (simultaneous) => {
-    if (!simultaneous.some((event) => redactedEvents.has(event))) {
+  await forEachWithoutBlocking(eventsByTime, ([occurredAt, simultaneous]) => {
+    const replaced = simultaneous.filter((event) => redactedEvents.has(event) && hasContentDerivedId(event))
+    if (replaced.length === 0) {
       return
     }
-    const sorted = simultaneous.toSorted((a, b) => (a.id < b.id ? -1 : 1))
-    const isReplaced = (event: RecordedEvent | undefined): boolean =>
-      event !== undefined && redactedEvents.has(event) && hasContentDerivedId(event)
+    const replacedIds = new Set<string | undefined>(replaced.map(({ id }) => id))
+    const isReplaced = (id: string | undefined): boolean => replacedIds.has(id)
+    const sorted = [...new Set([...simultaneous.map(({ id }) => id), ...listOtherIds(occurredAt)])].toSorted()
     for (let from = 0; from < sorted.length; from += 1) {
       if (!isReplaced(sorted[from])) {
         continue
@@ -39,9 +42,9 @@ export const assignNewIds = async (
       while (isReplaced(sorted[end])) {
         end += 1
       }
-      const randomIds = Array.from({ length: end - from }, () => createIdBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
+      const randomIds = Array.from({ length: end - from }, () => createIdBetween(sorted[from - 1], sorted[end])).toSorted()
       for (const [index, id] of randomIds.entries()) {
-        ids.set(sorted[from + index]!.id, id)
+        ids.set(sorted[from + index]!, id)
       }
       from = end
     }

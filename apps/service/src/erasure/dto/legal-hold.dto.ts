@@ -1,0 +1,27 @@
+import { ApiSchema } from '@nestjs/swagger'
+import { OptionalIdentifier, RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { QueryBoolean } from '../../common/dto/query-fields.js'
+import { InMemoryPageDto } from '../../common/dto/short-list.js'
+
+@ApiSchema({ name: 'PlaceLegalHoldBody' })
+export class PlaceLegalHoldDto {
+  @OptionalIdentifier(1024, 'The room to preserve. Send either `roomId` or `account`')
+  roomId?: string
+
+  @OptionalIdentifier(1024, 'The vendor account whose rooms and stored callbacks to preserve')
+  account?: string
+
+  @RequiredIdentifier(2000, 'The reason for the hold, such as a case number')
+  reason: string
+}
+
+@ApiSchema({ name: 'ReleaseLegalHoldBody' })
+export class ReleaseLegalHoldDto {
+  @RequiredIdentifier(2000, 'The reason for the release')
+  reason: string
+}
+
+export class ListLegalHoldsDto extends InMemoryPageDto {
+  @QueryBoolean('`true` lists only active holds, and `false` only released ones. By default, both are listed.')
+  active?: boolean
+}

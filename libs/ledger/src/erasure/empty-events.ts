@@ -1,0 +1,82 @@
+import { randomUUID } from 'node:crypto'
+import { emptiedEventType } from '#room'
+import type { EventReplacement, EventStore } from '#store'
+import type { PendingBatch } from './erasure-journal.js'
+import { createErasureMetadata } from './erasure-recorder.js'
+import { countExpiredEvents, type ExpiredEvents, type RoomExpiry } from './expired-data.js'
+import type { RewriteJob } from './rewrite-job.js'
+import { eventsPerPage, readLastVisibleEvent, readStoredEvents, toPages } from './stream-pages.js'
+
+/** The most events of one room that are emptied in a single write. */
+const maxEventsPerShortRoom = 1_000
+
+export interface BatchContext {
+  readonly store: EventStore
+  readonly batch: PendingBatch
+  readonly job: RewriteJob
+}
+
+export const isLongRoom = ({ streams }: RoomExpiry): boolean => countExpiredEvents(streams) > maxEventsPerShortRoom
+
+/** Yields the replacements for expired events. Only an event's recording time and Merkle leaf are preserved. */
+async function* readReplacements({ store, batch }: BatchContext, expired: ExpiredEvents): AsyncGenerator<EventReplacement> {
+  const { stream, ranges, target, data = {} } = expired
+  const revisions = ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
+  for await (const event of readStoredEvents(store, stream, revisions)) {
+    // Once a room has moved, a new room with the same ID has the same revisions.
+    const isNew = event.position > batch.position
+    if (isNew || (event.type === emptiedEventType && target === undefined)) {
+      continue
+    }
+    const metadata = { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMetadata(batch.erasureId, event) }
+    yield { before: event, after: { ...event, stream: target ?? stream, id: randomUUID(), type: emptiedEventType, data, metadata } }
+  }
+}
+
+/** Returns true if a stream that would move has received an event since it was found to have expired. */
+const isUsedAgain = async (store: EventStore, { streams }: RoomExpiry): Promise<boolean> => {
+  for (const { stream, ranges } of streams.filter(({ target }) => target !== undefined)) {
+    const last = await readLastVisibleEvent(store, stream)
+    if (last && last.revision !== ranges.at(-1)?.[1]) {
+      return true
+    }
+  }
+  return false
+}
+
+/** Empties each stream page by page. */
+export const emptyStreams = async (context: BatchContext, streams: readonly ExpiredEvents[]): Promise<void> => {
+  for (const expired of streams) {
+    await context.job.rewriteStream(expired.stream, () => toPages(readReplacements(context, expired)))
+  }
+}
+
+/** Empties a room in several writes. Safe to repeat after a failure at any point. */
+export const emptyLongRoom = async (context: BatchContext, room: RoomExpiry): Promise<void> => {
+  const { store, job } = context
+  using locks = new DisposableStack()
+  for (const { stream } of room.streams.filter(({ target }) => target !== undefined)) {
+    locks.use(store.lockStream?.(stream))
+  }
+  const hasStarted = job.done > 0
+  if (hasStarted || !(await isUsedAgain(store, room))) {
+    await emptyStreams(context, room.streams)
+  }
+}
+
+/** Empties rooms that each fit in one write. Several rooms share a write, because each write waits for the disk. */
+export const emptyShortRooms = async (context: BatchContext, rooms: readonly RoomExpiry[]): Promise<void> => {
+  let eventCount = 0
+  const groups = Map.groupBy(rooms, ({ streams }) => Math.floor((eventCount += countExpiredEvents(streams)) / eventsPerPage))
+  for (const group of groups.values()) {
+    await context.job.rewritePage(async () => {
+      const replacements: EventReplacement[] = []
+      for (const room of group) {
+        for (const expired of (await isUsedAgain(context.store, room)) ? [] : room.streams) {
+          replacements.push(...(await Array.fromAsync(readReplacements(context, expired))))
+        }
+      }
+      return replacements
+    })
+  }
+}

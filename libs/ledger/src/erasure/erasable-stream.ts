@@ -1,0 +1,83 @@
+import { getRoomIdOfStream, isOperationOpen, roomStreamPrefix } from '#room'
+import type { EventLog, EventReplacement, RecordedEvent } from '#store'
+import { accessLogStream } from '../streams.js'
+import type { Eraser } from './eraser.js'
+import type { AccountScan } from './find-account.js'
+import { foldRoomWithoutBlocking } from './fold-without-blocking.js'
+import { isAccountOrItsBot } from './rules/named-accounts.js'
+import { renameStream } from './rules/room-references.js'
+import { isForeignStream, readStoredEvents, toPages, type EventPage } from './stream-pages.js'
+
+/** A reason why an erasure would be rejected with status 409. */
+export interface ErasureBlocker {
+  readonly cause: 'owns-active-room' | 'renames-active-room' | 'open-operation' | 'admin-account'
+  /** The affected room. It is null for `admin-account`. */
+  readonly roomId: string | null
+}
+
+/** One stream, analyzed for an erasure. A dry run and the erasure itself read the same pages from it. */
+export interface ErasableStream {
+  /** The stream's name after the erasure. */
+  readonly newName: string
+  /** Why the room is in use. Empty unless `OpenOptions.findsBlockers` is set. */
+  readonly blockers: readonly ErasureBlocker[]
+  /** @param end Events at or after this position are left unchanged. */
+  readPages(end?: bigint): AsyncIterable<{ readonly events: EventPage; readonly replacements: readonly EventReplacement[] }>
+}
+
+interface OpenOptions {
+  readonly eraser: Eraser
+  readonly scan: AccountScan
+  readonly findsBlockers: boolean
+}
+
+const findBlockers = async (roomId: string, events: EventPage, { account, renameRoom }: Eraser): Promise<readonly ErasureBlocker[]> => {
+  const { life, operations } = await foldRoomWithoutBlocking(events)
+  const isAccount = (value: unknown): boolean => isAccountOrItsBot(value, account)
+  const isActive = life?.status === 'active'
+  const isRenamed = renameRoom(roomId) !== roomId
+  const blockers: ErasureBlocker[] = []
+  if (isActive && isAccount(life.owner)) {
+    blockers.push({ cause: 'owns-active-room', roomId })
+  } else if (isActive && isRenamed) {
+    blockers.push({ cause: 'renames-active-room', roomId })
+  }
+  // An open operation in a renamed room could never be resolved, because the vendor does not know the new ID.
+  const hasAffectedOperation = operations
+    .filter(isOperationOpen)
+    .some(({ parameters, requestedBy }) => isRenamed || [parameters.owner, parameters.newOwner, requestedBy.onBehalfOf].some(isAccount))
+  if (hasAffectedOperation) {
+    blockers.push({ cause: 'open-operation', roomId })
+  }
+  return blockers
+}
+
+/** Reads a stream, preceded by its first pages if an interrupted attempt has already moved them to the stream's new name. */
+async function* readBothHalves(log: EventLog, stream: string, { eraser, scan }: OpenOptions): AsyncGenerator<RecordedEvent> {
+  const aliasStream = renameStream(stream, eraser.replaceInRoomId)
+  if (aliasStream !== stream && scan.streams.has(aliasStream)) {
+    yield* readStoredEvents(log, aliasStream)
+  }
+  yield* readStoredEvents(log, stream)
+}
+
+/** @throws StoreUnavailableError */
+export const openErasableStream = async (log: EventLog, stream: string, options: OpenOptions): Promise<ErasableStream> => {
+  const { eraser, scan, findsBlockers } = options
+  const roomId = getRoomIdOfStream(stream)
+  const isForeign = await isForeignStream(log, stream)
+  // In the other streams, the erasure of an event does not depend on the rest of the stream.
+  const needsAnalysis = !isForeign && (roomId !== undefined || stream === accessLogStream)
+  const { context, roomOutline } = await eraser.analyze(needsAnalysis ? readBothHalves(log, stream, options) : [])
+  const hasRoom = !isForeign && stream.startsWith(roomStreamPrefix)
+  return {
+    newName: isForeign ? stream : renameStream(stream, eraser.renameRoom),
+    blockers: findsBlockers && hasRoom ? await findBlockers(roomId!, roomOutline, eraser) : [],
+    async *readPages(end) {
+      for await (const events of toPages(readStoredEvents(log, stream, scan.keptRevisions.get(stream)))) {
+        const erasable = events.filter(({ position }) => !isForeign && (end === undefined || position < end))
+        yield { events, replacements: await eraser.eraseIn(erasable, context) }
+      }
+    },
+  }
+}

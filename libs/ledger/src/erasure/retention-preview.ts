@@ -1,0 +1,37 @@
+import type { EventLog } from '#store'
+import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { countExpiredEvents, createOldEventScanner, findRoomsWithOldLives, planRoomExpiry, readExpiredCallbacks } from './expired-data.js'
+
+/** The data that is older than a cutoff. Only `RETENTION_SCOPE=all` empties `lives` and `callbacks`. */
+export interface RetentionPreview {
+  readonly rooms: { count: number; events: number }
+  /** The earlier broadcasts of room IDs that are still in use. */
+  readonly lives: { count: number; events: number }
+  callbacks: number
+  /** The number of rooms whose old data stays because of a legal hold. They are not part of the other counts. */
+  heldRooms: number
+}
+
+/**
+ * Counts what retention would empty, without writing anything. If the signal is aborted, the result covers only part of the log.
+ * @throws StoreUnavailableError
+ */
+export const previewRetention = async (log: EventLog, cutoff: string, signal: AbortSignal): Promise<RetentionPreview> => {
+  const preview: RetentionPreview = { rooms: { count: 0, events: 0 }, lives: { count: 0, events: 0 }, callbacks: 0, heldRooms: 0 }
+  const coverage = await HoldCoverage.load(log)
+  const readOldEvents = createOldEventScanner(log, signal)
+  for await (const roomId of findRoomsWithOldLives(readOldEvents, cutoff)) {
+    const expiry = await planRoomExpiry(log, { roomId, cutoff })
+    if (expiry && (await coverage.findForRoom(roomId)).length > 0) {
+      preview.heldRooms += 1
+    } else if (expiry) {
+      const totals = expiry.isWholeRoom ? preview.rooms : preview.lives
+      totals.count += expiry.isWholeRoom ? 1 : expiry.lives
+      totals.events += countExpiredEvents(expiry.streams)
+    }
+  }
+  for await (const _event of readExpiredCallbacks(log, cutoff, readOldEvents)) {
+    preview.callbacks += 1
+  }
+  return preview
+}

@@ -1,0 +1,190 @@
+import type { Logger } from 'pino'
+import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
+import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
+import type { JournalEntry } from './erasure-journal.js'
+import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
+import type { LogTaskRunner } from './log-tasks.js'
+import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
+
+const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
+
+export interface RewriteRunnerDeps extends RewriteJobDeps {
+  /** Runs searches of the log. Default: they run on the current thread. */
+  readonly runLogTask?: LogTaskRunner
+  readonly retryPolicy?: BackoffPolicy
+  /** Milliseconds between checks for jobs that another instance has abandoned. Default: 30,000. */
+  readonly takeoverCheckMs?: number
+  readonly logger: Logger
+}
+
+/** An erasure or a retention batch that is in the journal. */
+export interface RewriteWork extends Pick<JournalEntry, 'erasureId' | 'position'> {
+  /** The credential that the erasure records name. */
+  readonly requesterId: string
+  /** Passes the remaining replacements to the job, and registers the events that earlier attempts have rewritten. */
+  rewrite(job: RewriteJob): Promise<void>
+  /** Marks the work as finished in the journal. */
+  end(counts: RewriteCounts, job: RewriteJob): Promise<void>
+}
+
+/** What differs between erasure and retention. */
+export interface RewritePolicy {
+  /** Logged when an attempt fails. */
+  readonly failureMessage: string
+  readonly recorder: ErasureRecorder
+  /** Lists the IDs of the unfinished work of all instances, without searching the log. */
+  listUnfinishedIds(): Promise<readonly string[]>
+  /** Prepares the unfinished work for another attempt. */
+  loadUnfinished(): Promise<readonly RewriteWork[]>
+  /** Called in a retry, after the journal's work has finished. It starts the work that had not reached the journal. */
+  continueAfterFailure(): Promise<void>
+  /** Calls `compactFiles` if finished work has left old data on disk. */
+  compact(compactFiles: () => Promise<unknown>): Promise<void>
+}
+
+/** Erasure and retention share a lock per store. Both read events and write them back, so one could restore what the other has removed. */
+const mutexes = new WeakMap<EventStore, KeyedMutex>()
+
+/**
+ * Runs erasures and retention batches (docs/adr/021-erasure.md). Every step is safe to repeat, so a retry, the next startup, and another
+ * instance all resume in the same way: they run the journal's unfinished work again.
+ */
+export class RewriteRunner {
+  readonly #deps: RewriteRunnerDeps
+  readonly #policy: RewritePolicy
+  readonly #mutex: KeyedMutex
+  readonly #backoff: Backoff
+  /** The unfinished jobs that this process has worked on, by erasure ID. */
+  readonly #jobs = new Map<string, RewriteJob>()
+  #retryTimer: NodeJS.Timeout | undefined
+
+  constructor(deps: RewriteRunnerDeps, policy: RewritePolicy) {
+    this.#deps = deps
+    this.#policy = policy
+    this.#backoff = new Backoff(deps.retryPolicy ?? defaultRetryPolicy)
+    this.#mutex = mutexes.get(deps.store) ?? new KeyedMutex()
+    mutexes.set(deps.store, this.#mutex)
+  }
+
+  getJob(erasureId: string): RewriteJob | undefined {
+    return this.#jobs.get(erasureId)
+  }
+
+  /** Registers a job before it is written to the journal, because a write that fails may still take effect. */
+  register(erasureId: string): void {
+    this.#jobs.set(erasureId, new RewriteJob(this.#deps, erasureId, false))
+  }
+
+  withLock<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#mutex.runExclusive('rewrite', task)
+  }
+
+  /** Makes one attempt. The caller must hold the lock. @throws StoreUnavailableError */
+  async run(work: RewriteWork, { isResumed = false } = {}): Promise<void> {
+    const { erasureId, requesterId } = work
+    const job = this.#jobs.get(erasureId) ?? new RewriteJob(this.#deps, erasureId, true)
+    this.#jobs.set(erasureId, job)
+    try {
+      // 1. Replace the events.
+      job.beginAttempt(work.position)
+      await work.rewrite(job).finally(this.#deps.onRewritten)
+
+      // 2. Update the read models. This comes before the records, because subscribers reread the events as soon as they receive one.
+      job.phase = 'indexing'
+      await job.updateReadModels()
+
+      // 3. Append the records that prove the changes.
+      job.phase = 'recording'
+      const counts = await this.#policy.recorder.record(job, { erasureId, requesterId, isResumed })
+
+      // 4. Close the journal entry.
+      await work.end(counts, job)
+      this.#jobs.delete(erasureId)
+    } finally {
+      job.phase = 'waiting'
+    }
+  }
+
+  /** The caller must hold the lock. @throws StoreUnavailableError */
+  async finishUnfinished(): Promise<void> {
+    await this.#deps.store.syncRewrites?.()
+    for (const work of await this.#policy.loadUnfinished()) {
+      await this.run(work, { isResumed: true })
+    }
+    this.#jobs.clear()
+  }
+
+  /** Finishes the work that a crash has interrupted, and starts watching other instances. @throws StoreUnavailableError */
+  async resume(): Promise<void> {
+    await this.withLock(() => this.finishUnfinished())
+    this.compactInBackground()
+    if (this.#deps.store.syncRewrites) {
+      this.#watchForAbandonedWork()
+    }
+  }
+
+  compactInBackground(): void {
+    this.#compact().catch((error: unknown) => this.scheduleRetry(error))
+  }
+
+  waitForCompaction(): Promise<void> {
+    return this.#mutex.runExclusive('compact', async () => undefined)
+  }
+
+  scheduleRetry(failure: unknown): void {
+    const { shutdownSignal, logger } = this.#deps
+    if (shutdownSignal?.aborted || this.#retryTimer) {
+      return
+    }
+    const delayMs = this.#backoff.next()
+    logger.error({ err: markErrorAsSensitive(failure) }, `${this.#policy.failureMessage}. Retrying in ${delayMs / 1000} s`)
+    this.#retryTimer = setTimeout(() => {
+      this.#retryTimer = undefined
+      if (!shutdownSignal?.aborted) {
+        void this.#retry()
+      }
+    }, delayMs).unref()
+  }
+
+  #compact(): Promise<void> {
+    const { store, derivedFiles } = this.#deps
+    const compactFiles = (): Promise<unknown> => Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
+    return this.#mutex.runExclusive('compact', () => this.#policy.compact(compactFiles))
+  }
+
+  async #retry(): Promise<void> {
+    try {
+      await this.withLock(() => this.finishUnfinished())
+      await this.#policy.continueAfterFailure()
+      await this.#compact()
+      this.#backoff.reset()
+    } catch (error) {
+      this.scheduleRetry(error)
+    }
+  }
+
+  /** Takes over work that is unfinished at two consecutive checks, if no event was rewritten between them. */
+  #watchForAbandonedWork(): void {
+    const { store, takeoverCheckMs = 30_000, shutdownSignal, logger } = this.#deps
+    let previous = { ids: [] as readonly string[], lastRewrite: -1n }
+    const check = new PeriodicTask({
+      intervalMs: takeoverCheckMs,
+      run: async () => {
+        const current = { lastRewrite: await store.syncRewrites!(), ids: await this.#policy.listUnfinishedIds() }
+        const isStalled = current.lastRewrite === previous.lastRewrite && current.ids.some((id) => previous.ids.includes(id))
+        previous = current
+        if (isStalled) {
+          await this.#retry()
+        }
+      },
+      onError: (error) => {
+        // Ignore store outages. The health checks already report them, and the next check tries again.
+        if (!(error instanceof StoreUnavailableError)) {
+          logger.error({ err: markErrorAsSensitive(error) }, 'Could not check for abandoned erasures and retention batches')
+        }
+      },
+    })
+    check.start()
+    shutdownSignal?.addEventListener('abort', () => void check.stop())
+  }
+}
