@@ -27,6 +27,7 @@ export const routes = {
   replayCallback: { method: 'post', path: '/v1/quarantine/{eventId}/replay' },
   listBroadcasts: { method: 'get', path: '/v1/broadcasts' },
   sumBroadcasts: { method: 'get', path: '/v1/broadcasts/summary' },
+  getBroadcastSeries: { method: 'get', path: '/v1/broadcasts/series' },
   listOnAir: { method: 'get', path: '/v1/rooms/{roomId}/on-air' },
   listEvents: { method: 'get', path: '/v1/events' },
   streamEvents: { method: 'get', path: '/v1/events/stream', isStream: true },
@@ -79,6 +80,9 @@ export const routes = {
   eraseAccount: { method: 'post', path: '/v1/erasures', body: { except: ['dryRun'] } },
   listErasures: { method: 'get', path: '/v1/erasures' },
   getErasure: { method: 'get', path: '/v1/erasures/{erasureId}' },
+  placeLegalHold: { method: 'post', path: '/v1/legal-holds', body: { except: [] } },
+  listLegalHolds: { method: 'get', path: '/v1/legal-holds' },
+  releaseLegalHold: { method: 'post', path: '/v1/legal-holds/{holdId}/release', body: { except: [] } },
   getStatus: { method: 'get', path: '/v1/status' },
   listKeys: { method: 'get', path: '/v1/keys' },
   listProjections: { method: 'get', path: '/v1/projections' },
@@ -106,6 +110,7 @@ export type ProblemType =
   | '/problems/cursor-not-in-ledger'
   | '/problems/cursor-of-another-ledger'
   | '/problems/drift-not-held'
+  | '/problems/erasure-running'
   | '/problems/forbidden'
   | '/problems/forward-target-timeout'
   | '/problems/forward-target-unreachable'
@@ -115,6 +120,7 @@ export type ProblemType =
   | '/problems/invalid-request'
   | '/problems/issuer-unavailable'
   | '/problems/ledger-inconsistent'
+  | '/problems/legal-hold'
   | '/problems/method-not-allowed'
   | '/problems/not-as-requested'
   | '/problems/not-caught-up'

@@ -415,6 +415,26 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/broadcasts/series': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Get the number of open rooms over time
+     * @description A broadcast counts for the period that its `secondsAtLeast` covers. `seconds` adds up to the summary for the same range and filters.
+     */
+    get: operations['getBroadcastSeries']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/rooms/{roomId}/on-air': {
     parameters: {
       query?: never
@@ -1323,6 +1343,47 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/legal-holds': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List legal holds, newest first */
+    get: operations['listLegalHolds']
+    put?: never
+    /**
+     * Place a legal hold on a room or an account
+     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
+     */
+    post: operations['placeLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/legal-holds/{holdId}/release': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Release a legal hold
+     * @description The next retention run empties expired data that no other hold covers. Repeating the request changes nothing.
+     */
+    post: operations['releaseLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/status': {
     parameters: {
       query?: never
@@ -1563,7 +1624,6 @@ export interface components {
       /** @description The new owner's account. At most 32 bytes. */
       newOwner: string
     }
-    Object: Record<string, never>
     DriftBody: {
       /**
        * @description `accept` confirms that the rooms in `hold` are gone. Each one is checked again and recorded as destroyed if it is still missing. No other room is affected. `discard` says that they are not gone, and resets the count to 0.
@@ -1711,6 +1771,18 @@ export interface components {
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
+    }
+    PlaceLegalHoldBody: {
+      /** @description The room to preserve. Send either `roomId` or `account`. At most 1024 bytes. */
+      roomId?: string
+      /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
+      account?: string
+      /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
+      reason: string
+    }
+    ReleaseLegalHoldBody: {
+      /** @description The reason for the release. At most 2000 bytes. */
+      reason: string
     }
     SignInBody: {
       /** @description The secret of an API key. */
@@ -1881,7 +1953,7 @@ export interface components {
     /** @description An API key, without its secret. */
     KnownKey: {
       id: string
-      scopes: ('rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin' | 'metrics:read')[]
+      scopes: ('rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'audit:hold' | 'admin' | 'metrics:read')[]
       mayActFor: boolean
       /**
        * Format: date-time
@@ -2554,6 +2626,8 @@ export interface components {
     Broadcast: {
       /** @description The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast summaries add up this value. */
       secondsAtLeast: number
+      /** @description Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost. */
+      onAirWarnings: ('owner-never-seated' | 'report-missing')[]
       /** @description True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
       includesIdleTime: boolean
       /** @description The part of `secondsAtLeast` that lies in the requested time range. Present only if the request specifies `from` or `to`. */
@@ -2595,6 +2669,8 @@ export interface components {
     BroadcastsPage: {
       items: components['schemas']['Broadcast'][]
       nextCursor: string | null
+      /** @description The number of matches on all pages. Present only with `count=true`. */
+      total?: number
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
@@ -2634,10 +2710,41 @@ export interface components {
       onAirSeconds: number
       /** @description The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
       withoutOnAir: number
+      /** @description The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost. */
+      stillOpen?: number
+      /** @description The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
+      withOnAirWarnings?: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
       nextCursor: string | null
+      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+      /**
+       * Format: date-time
+       * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
+       */
+      expiredBefore?: string
+    }
+    /** @description The broadcasts during one step of a time series. */
+    SeriesItem: {
+      /**
+       * Format: date-time
+       * @description When the step begins. It lasts until the next step begins, or until the end of the requested range.
+       */
+      start: string
+      /** @description The number of broadcasts that started during the step. */
+      started: number
+      /** @description The number of broadcasts that ended during the step. An end on a boundary belongs to the earlier step. */
+      ended: number
+      /** @description The largest number of rooms that were open at one moment. */
+      peakOpen: number
+      /** @description How long the rooms are known to have been open during the step, in seconds. With `owner`, only that owner's time counts. */
+      seconds: number
+    }
+    BroadcastSeries: {
+      /** @description One item per step, including the steps without broadcasts. */
+      items: components['schemas']['SeriesItem'][]
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
       /**
@@ -2896,6 +3003,8 @@ export interface components {
     /** @description The result of erasing an account, with the manual steps that remain. A dry run returns only a preview: the counts, the mentions of the account, anything that blocks the erasure, and the manual steps. */
     ErasureAnswer: {
       rooms: number
+      /** @description Up to 100 other accounts that contain this one as a whole word. They may be other people, and are not erased. Only in a dry run. */
+      similarAccounts?: string[]
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
       blockers?: components['schemas']['ErasureBlocker'][]
       events: number
@@ -2907,6 +3016,8 @@ export interface components {
       /** @description Null if the person who requested the erasure has since been erased. */
       reason?: string | null
       erasureId?: string
+      /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
+      holdIds?: string[]
       mentions?: {
         total: number
         /** @description The number of mentions that the erasure leaves in place. */
@@ -2923,12 +3034,25 @@ export interface components {
       /** @description The number of mentions that the erasure leaves in place. */
       kept: number
     }
+    /** @description How far a running erasure has come. */
+    ErasureProgress: {
+      /**
+       * @description `waiting` means that the erasure is waiting for a retry, or that another instance is running it.
+       * @enum {string}
+       */
+      phase: 'waiting' | 'rewriting' | 'indexing' | 'recording' | 'compacting'
+      /** @description The number of events that have been rewritten. Null if another instance is running the erasure. */
+      done: number | null
+      total: number
+    }
     ErasuresItem: {
       erasureId: string
       /** @enum {string} */
       status: 'running' | 'done'
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
+      holdIds?: string[]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       requestedBy: components['schemas']['Requester']
@@ -2936,6 +3060,7 @@ export interface components {
       requestedAt: string
       rooms: number
       events: number
+      progress?: components['schemas']['ErasureProgress']
       remaining: string[]
     }
     Erasure: {
@@ -2944,6 +3069,8 @@ export interface components {
       status: 'running' | 'done'
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
+      holdIds?: string[]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       requestedBy: components['schemas']['Requester']
@@ -2951,7 +3078,26 @@ export interface components {
       requestedAt: string
       rooms: number
       events: number
+      progress?: components['schemas']['ErasureProgress']
       remaining: string[]
+    }
+    /** @description A legal hold keeps the records of a room or an account from being erased or expiring. */
+    LegalHold: {
+      holdId: string
+      /** @description Null if an account that the hold names has been erased since its release. */
+      reason: string | null
+      placedBy: components['schemas']['Requester']
+      /** Format: date-time */
+      placedAt: string
+      /**
+       * Format: date-time
+       * @description Null while the hold is active.
+       */
+      releasedAt: string | null
+      releasedBy?: components['schemas']['Requester']
+      releaseReason?: string | null
+      roomId?: string
+      account?: string
     }
     Consumer: {
       /** Format: date-time */
@@ -3885,6 +4031,8 @@ export interface components {
         errorInfo?: string
         requestId?: string
       }
+      /** @description The legal holds that prevent an erasure. */
+      holdIds?: string[]
       /** @description Present if the command was recorded as an operation before it was rejected. */
       operationId?: string
     }
@@ -4205,8 +4353,17 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Account in use */
-    'account-in-use': {
+    /** @description Account in use; Under legal hold */
+    'account-in-use.legal-hold': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Erasure already running */
+    'erasure-running': {
       headers: {
         [name: string]: unknown
       }
@@ -4393,7 +4550,7 @@ export interface operations {
         /** @description Only rooms with this status. Default: both. */
         status?: 'active' | 'destroyed'
         /** @description Only rooms that this account owns. Repeat the parameter up to 100 times to match any of the values. */
-        owner?: components['schemas']['Object'] & (string | string[])
+        owner?: string | string[]
         /** @description Only rooms with this tag. */
         category?: number
         /** @description Only rooms with this activity status. */
@@ -4409,7 +4566,7 @@ export interface operations {
         /** @description The sort field. Prefix it with `-` for descending order. */
         sort?: 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
         /** @description Only the room with this ID. Repeat the parameter up to 100 times to match any of the values. */
-        roomId?: components['schemas']['Object'] & (string | string[])
+        roomId?: string | string[]
         /** @description Adds `total`, the number of matches on all pages. */
         count?: boolean
       }
@@ -6208,14 +6365,16 @@ export interface operations {
         from?: string
         /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to?: string
-        /** @description Only broadcasts that this account owned for at least part of the time. */
-        owner?: string
-        /** @description Only broadcasts in this room. */
-        roomId?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. Repeat the parameter up to 100 times to match any of the values. */
+        owner?: string | string[]
+        /** @description Only broadcasts in this room. Repeat the parameter up to 100 times to match any of the values. */
+        roomId?: string | string[]
         /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
         minSeconds?: number
         /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
+        /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
+        wholeSeconds?: boolean
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
         /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
@@ -6230,6 +6389,8 @@ export interface operations {
         bom?: boolean
         /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
         ids?: 'spreadsheet' | 'plain'
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
       }
       header?: {
         /**
@@ -6255,6 +6416,9 @@ export interface operations {
            *       "items": [
            *         {
            *           "secondsAtLeast": 1,
+           *           "onAirWarnings": [
+           *             "owner-never-seated"
+           *           ],
            *           "includesIdleTime": true,
            *           "roomId": "live-42",
            *           "life": 1,
@@ -6313,14 +6477,16 @@ export interface operations {
         from?: string
         /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to?: string
-        /** @description Only broadcasts that this account owned for at least part of the time. */
-        owner?: string
-        /** @description Only broadcasts in this room. */
-        roomId?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. Repeat the parameter up to 100 times to match any of the values. */
+        owner?: string | string[]
+        /** @description Only broadcasts in this room. Repeat the parameter up to 100 times to match any of the values. */
+        roomId?: string | string[]
         /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
         minSeconds?: number
         /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
+        /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
+        wholeSeconds?: boolean
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
@@ -6333,6 +6499,40 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: number
+        /** @description The sort field. Prefix it with `-` for descending order. Ties are ordered by `key`. Default: `key` for days, and `-seconds` otherwise. */
+        sort?:
+          | 'key'
+          | 'seconds'
+          | 'distinctSeconds'
+          | 'onAirSeconds'
+          | 'broadcasts'
+          | 'viewers'
+          | 'giftsSent'
+          | 'giftCoins'
+          | 'giftSenders'
+          | 'likes'
+          | 'withoutStatistics'
+          | 'uncertain'
+          | 'withIdleTime'
+          | 'withoutOnAir'
+          | 'stillOpen'
+          | 'withOnAirWarnings'
+          | '-key'
+          | '-seconds'
+          | '-distinctSeconds'
+          | '-onAirSeconds'
+          | '-broadcasts'
+          | '-viewers'
+          | '-giftsSent'
+          | '-giftCoins'
+          | '-giftSenders'
+          | '-likes'
+          | '-withoutStatistics'
+          | '-uncertain'
+          | '-withIdleTime'
+          | '-withoutOnAir'
+          | '-stillOpen'
+          | '-withOnAirWarnings'
       }
       header?: {
         /**
@@ -6382,6 +6582,71 @@ export interface operations {
            *     maya,3,22800
            */
           'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getBroadcastSeries: {
+    parameters: {
+      query: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. Repeat the parameter up to 100 times to match any of the values. */
+        owner?: string | string[]
+        /** @description Only broadcasts in this room. Repeat the parameter up to 100 times to match any of the values. */
+        roomId?: string | string[]
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
+        wholeSeconds?: boolean
+        /** @description The start of the first step. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from: string
+        /** @description The end of the last step. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to: string
+        /** @description Steps begin at each full minute, hour, or day in `zone`. At most 2000 steps. */
+        step: 'minute' | 'hour' | 'day'
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "start": "2026-03-26T17:29:16.000Z",
+           *           "started": 1,
+           *           "ended": 1,
+           *           "peakOpen": 1,
+           *           "seconds": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['BroadcastSeries']
         }
       }
       400: components['responses']['invalid-request']
@@ -9441,6 +9706,8 @@ export interface operations {
         dryRun?: boolean
       }
       header?: {
+        /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
+        Prefer?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
@@ -9485,6 +9752,8 @@ export interface operations {
       /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
+          Location: components['headers']['Location']
+          'Preference-Applied': components['headers']['Preference-Applied']
           [name: string]: unknown
         }
         content: {
@@ -9505,7 +9774,7 @@ export interface operations {
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
-      409: components['responses']['account-in-use']
+      409: components['responses']['account-in-use.legal-hold']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
@@ -9560,6 +9829,187 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listLegalHolds: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description `true` lists only active holds, and `false` only released ones. By default, both are listed. */
+        active?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "holdId": "holdId",
+           *           "reason": "Handed over for the evening",
+           *           "placedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "placedAt": "2026-03-26T17:29:16.000Z",
+           *           "releasedAt": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "account": "bob"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['LegalHold'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  placeLegalHold: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "roomId": "live-42",
+         *       "account": "bob",
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['PlaceLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Created */
+      201: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob"
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['erasure-running']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  releaseLegalHold: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        holdId: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ReleaseLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob"
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
