@@ -163,6 +163,12 @@ const printResults = (results: readonly EraseResult[], accounts: readonly Accoun
   for (const { line, error } of failures) {
     printError(`The account on line ${line} was not erased. ${error}`)
   }
+  const unmatchedLines = rows.filter((row) => 'events' in row && row.events === 0).map(({ line }) => line)
+  if (unmatchedLines.length > 0) {
+    printError(
+      `Warning: ${unmatchedLines.length} of ${rows.length} entries matched nothing (line ${unmatchedLines.join(', ')}). Unless those accounts were erased before, check their spelling and letter case.`,
+    )
+  }
   return failures.length > 0 ? 1 : 0
 }
 

@@ -38,6 +38,11 @@ export const createProgram = (): Command => {
     .action(lazy(async () => (await import('./serve/serve.js')).serve))
 
   program
+    .command('sandbox')
+    .description('Run only the vendor sandbox, to rehearse a production setup. See docs/how-to/go-to-production.md')
+    .action(lazy(async () => (await import('./sandbox.js')).runSandbox))
+
+  program
     .command('doctor')
     .description('Check the settings, store, keys, vendor, and clock, and report what to fix')
     .option('--callback [url]', 'send a signed test callback to the public URL of the service. See docs/how-to/find-a-missing-callback.md')
@@ -89,7 +94,7 @@ export const createProgram = (): Command => {
     .command('erase')
     .description('Erase an account from the ledger while the service is stopped. See docs/how-to/erase-a-person.md')
     .argument('[account]', 'the account ID at the vendor')
-    .option('--file <file>', 'erase every account in a file that has one account per line')
+    .option('--file <file>', 'erase every account in a file with one account per line, a table with an "account" column, or a JSON array')
     .requiredOption('--reason <text>', 'the reason for the erasure (stored permanently; do not include the account name)')
     .addOption(
       new Option(
@@ -133,6 +138,9 @@ export const createProgram = (): Command => {
   addKeysCommand('list', 'List the ID and scopes of each API key')
     .option('--json', 'print JSON')
     .action(lazy(async () => (await import('./keys/keys.js')).listKeys))
+  addKeysCommand('rotate <id>', 'Replace the secret of an API key, and print the new secret').action(
+    lazy(async () => (await import('./keys/keys.js')).rotateApiKey),
+  )
   addKeysCommand('remove <id>', 'Revoke an API key').action(lazy(async () => (await import('./keys/keys.js')).removeKey))
 
   /** The exit code of `export` and `verify` for invalid input. For `verify`, exit code 1 means that verification failed. */

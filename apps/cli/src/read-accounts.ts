@@ -1,12 +1,10 @@
-import { readFile } from 'node:fs/promises'
-import { decodeText } from '#formats'
-import { getErrorCode, UserError } from './run-command.js'
+import { readIdList } from './lists/read-id-list.js'
 
 /** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
 const maxAccountBytes = 1024
 
 export interface AccountFileEntry {
-  /** The line number, starting at 1. */
+  /** The number of the line, or of the item in a JSON file, starting at 1. */
   readonly line: number
   readonly account: string
 }
@@ -26,30 +24,17 @@ export const validateAccountId = (account: string): string | undefined => {
 }
 
 /**
- * Reads a file that has one account per line. Blank lines, duplicates, and surrounding spaces are ignored. Lines are never split into
- * columns, because an account ID may contain any punctuation, and a fragment of one ID could match another account.
- * @throws UserError if the file cannot be read, is empty, or has an invalid line
+ * Reads the distinct accounts from a list, a table, or JSON.
+ * @throws UserError
  */
 export const readAccounts = async (file: string): Promise<readonly AccountFileEntry[]> => {
-  const bytes = await readFile(file).catch((error: unknown) => {
-    throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
+  const entries = await readIdList(file, {
+    noun: 'account',
+    outcome: 'erased',
+    header: /^((member[\s_-]*)?accounts?|(用户|主播)?[账帐][号户]|(account|user|用户|[账帐][号户])[\s_-]*ids?):?$/i,
+    shortHeaders: [/^((user|owner|host|主播)(s|[\s_-]*(ids?|account))?|user[\s_-]*names?|uid|用户):?$/i, /^ids?:?$/i],
+    isStrict: true,
+    validate: validateAccountId,
   })
-  const linesByAccount = new Map<string, number>()
-  for (const [index, text] of decodeText(bytes)
-    .split(/\r\n|[\r\n]/)
-    .entries()) {
-    const account = text.trim()
-    if (account === '' || linesByAccount.has(account)) {
-      continue
-    }
-    const problem = validateAccountId(account)
-    if (problem !== undefined) {
-      throw new UserError(`Line ${index + 1} of ${file} ${problem}, so nothing was erased. The file must have one account per line.`)
-    }
-    linesByAccount.set(account, index + 1)
-  }
-  if (linesByAccount.size === 0) {
-    throw new UserError(`${file} contains no accounts.`)
-  }
-  return [...linesByAccount].map(([account, line]) => ({ line, account }))
+  return entries.map(({ line, id }) => ({ line, account: id }))
 }

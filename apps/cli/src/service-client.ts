@@ -43,14 +43,14 @@ export const createServiceClient = (
     const isTransient = status === 429 || status >= 500
     const retryAfterMs = isTransient ? Number(headers.get('retry-after')) * 1000 || 0 : undefined
     const failure = (message: string): ServiceFailure => ({ status, type, message, retryAfterMs })
+    if (type === undefined && !isTransient) {
+      return failure(`${url[0]}: ${baseUrl} is not a Room Ledger service (HTTP ${status})`)
+    }
     if (status === 401) {
       return failure(`${key[0]}: the service rejected the key in ${key[1]}`)
     }
     if (status === 403) {
       return failure(`${key[0]}: the key in ${key[1]} does not have the ${scope} scope`)
-    }
-    if (type === undefined && !isTransient) {
-      return failure(`${url[0]}: ${baseUrl} is not a Room Ledger service (HTTP ${status})`)
     }
     return failure(`${title}: ${detail}${vendor?.errorCode === undefined ? '' : ` (${vendor.errorCode})`}`)
   }
@@ -60,13 +60,29 @@ export const createServiceClient = (
     baseUrl,
     call: async (path: string, request?: RequestInit): Promise<Response | ServiceFailure> => {
       try {
-        const response = await sendJsonRequest(`${baseUrl}${path}`, secret, request)
+        const response = await sendJsonRequest(`${baseUrl}${path}`, secret, { ...request, redirect: 'manual' })
+        if (isFromGateway(response)) {
+          await response.body?.cancel()
+          const { status } = response
+          const message = `${url[0]}: ${baseUrl} is not a Room Ledger service (HTTP ${status}). Check for a gateway that redirects or asks for a sign-in`
+          return { status, message, retryAfterMs: undefined }
+        }
         return response.ok ? response : await toFailure(response)
       } catch (error) {
         return { status: 0, message: `${url[0]}: no response from ${baseUrl} (${getErrorCode(error)})`, retryAfterMs: 0 }
       }
     },
   }
+}
+
+/** The service never redirects these requests, never responds to them with a page, and sends a request ID with every response. */
+const isFromGateway = ({ ok, status, headers }: Response): boolean => {
+  if (!ok) {
+    return status < 400
+  }
+  const hasServiceFormat = status === 204 || /^(application\/[\w.+-]*json|text\/csv)\b/i.test(headers.get('content-type') ?? '')
+  // The service also sends `no-store`, which identifies it behind a proxy that removes the request ID.
+  return !hasServiceFormat || !(headers.has('x-request-id') || headers.get('cache-control') === 'no-store')
 }
 
 export interface ServiceOptions {

@@ -77,6 +77,9 @@ const callService = async <Body>({ service, keyFile }: WebhookOptions, method: s
   if (!(response instanceof Response)) {
     throw new UserError(response.message)
   }
+  if (method === 'DELETE' && response.status !== 204) {
+    throw new UserError(`--service: the deletion was not confirmed (HTTP ${response.status}). Check for a gateway that asks for a sign-in.`)
+  }
   return (response.status === 204 ? undefined : await response.json()) as Body
 }
 const printResult = (options: WebhookOptions, json: unknown, text: string): void =>

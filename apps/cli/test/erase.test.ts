@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
+import { readAccounts } from '../src/read-accounts.js'
 
 const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>
   JSON.stringify({
@@ -80,4 +81,55 @@ it.each([
   const { directory, run } = createLedger()
   writeFileSync(join(directory, 'list.txt'), content)
   expect(await run('erase', '--file', 'list.txt', '--reason', 'x')).toMatchObject({ code: 1, stderr: expect.stringContaining(message) })
+})
+
+it.each([
+  '"anna"\r\n"ben"\r\n',
+  'account,requested\r\nanna,2026-03-01\r\nben,2026-03-04\r\n',
+  'Requests in March\n\nid;User ID\n1;anna\n2;ben\n',
+  '["anna", "ben"]',
+  '{"accounts": [{"id": 1, "account": "anna"}, {"id": 2, "account": "ben"}]}',
+])('reads both accounts from %j', async (content) => {
+  const file = join(createLedger().directory, 'list')
+  writeFileSync(file, content)
+
+  expect(await readAccounts(file)).toMatchObject([{ account: 'anna' }, { account: 'ben' }])
+})
+
+it('keeps the punctuation of account IDs', async () => {
+  const file = join(createLedger().directory, 'list')
+  writeFileSync(file, 'auth0|7\nauth0|8\n"a,b|c"\n"#1|2"')
+
+  expect((await readAccounts(file)).map(({ account }) => account)).toEqual(['auth0|7', 'auth0|8', 'a,b|c', '#1|2'])
+})
+
+it.each([
+  '1,anna\n2,ben',
+  'anna, ben',
+  "'anna'\n'ben'",
+  '- anna\n- ben',
+  'id,name\n1,anna',
+  'account,user id\nanna,7',
+  'account,note\nanna,\n,ben',
+  'anna\naccount\nben',
+  '#anna\nben',
+  '1.44115E+17',
+  '{"name": "anna", "tags": ["vip"]}',
+])('rejects the unclear list %j without naming an account', async (content) => {
+  const { directory, run } = createLedger()
+  writeFileSync(join(directory, 'list'), content)
+
+  const { code, stderr } = await run('erase', '--file', 'list', '--reason', 'x')
+
+  expect([code, stderr]).toEqual([1, expect.stringContaining('nothing was erased')])
+  expect(stderr).not.toContain('anna')
+})
+
+it('warns about the entries that matched nothing', async () => {
+  const { directory, run } = createLedger()
+  writeFileSync(join(directory, 'callbacks'), buildOwnerChange('a', 'anna', 1774546156000))
+  await run('import', 'callbacks')
+  writeFileSync(join(directory, 'list'), 'account\n"anna"\nAnna')
+
+  expect((await run('erase', '--file', 'list', '--reason', 'x')).stderr).toContain('1 of 2 entries matched nothing (line 3)')
 })

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
@@ -89,3 +89,26 @@ it('detects a change when Kubernetes swaps the symbolic link of a mounted secret
   apiKeys.reload()
   expect([apiKeys.hasChanged(), apiKeys.verify('version-2')?.id]).toEqual([false, 'version-2'])
 })
+
+it('rotates a secret and keeps the ID and permissions', async () => {
+  const added = await runKeys('add', 'partner', '--scopes', 'events:read', '--may-act-for')
+  const rotated = await runKeys('rotate', 'partner')
+
+  const keys = openApiKeys(file)
+  expect(keys.verify(added.stdout.trim())).toBeUndefined()
+  expect(keys.verify(rotated.stdout.trim())).toMatchObject({ id: 'partner', scopes: ['events:read'], mayActFor: true })
+  expect(await runKeys('rotate', 'other')).toMatchObject({ code: 1, stdout: '' })
+})
+
+it.each(['list', 'remove partner', 'rotate partner', 'add other --scopes admin'])(
+  'keys %s warns if the service would reject the file',
+  async (command) => {
+    await runKeys('add', 'partner', '--scopes', 'admin')
+    chmodSync(file, 0o660)
+
+    const { stdout, stderr } = await runKeys(...command.split(' '))
+
+    expect(stderr).toContain('chmod go-w')
+    expect(stdout + stderr).not.toContain('within a few seconds')
+  },
+)

@@ -208,7 +208,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
     ],
   },
   signIn: { responses: { 200: ['Set-Cookie'] }, problems: ['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable'] },
-  signOut: { responses: { 204: ['Set-Cookie'] }, problems: ['forbidden'] },
+  signOut: { responses: { 204: ['Set-Cookie'] }, problems: ['forbidden', 'store-unavailable'] },
   getCallbackHealth: { problems: ['not-ready'] },
   getReadiness: { problems: ['not-ready'] },
   getMetrics: {

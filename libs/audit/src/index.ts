@@ -41,3 +41,4 @@ export {
   type MissingEvents,
 } from './restores/scan-log.js'
 export * from './verify/index.js'
+export { getBucketUrl } from './checkpoints/sinks/s3-storage.js'

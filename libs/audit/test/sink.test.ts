@@ -8,11 +8,64 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { startHttpsTestSink } from '../../../test/support/checkpoint-sinks.js'
 import { createCertificate, type Certificate } from '../../../test/double/certificate.js'
-import { openCheckpointSink } from '../src/index.js'
+import { getBucketUrl, openCheckpointSink, type CheckpointSink } from '../src/index.js'
+import { createDirectoryStorage } from '../src/checkpoints/sinks/directory-storage.js'
+import { createListingSink } from '../src/checkpoints/sinks/listing-sink.js'
 import { createTestDirectory } from './support/ledger.js'
 import { closedAddress } from '../../../test/support/unreachable.js'
 
+const buildNote = (size: number, restore = 0): string => `ledger\n${size}\n${Buffer.alloc(32, restore).toString('base64')}\n\n— signature\n`
+
+/** Writes checkpoints before and after a restore. Both the writer and a newly opened sink must find each one. */
+const expectNewestCheckpoints = async (open: () => CheckpointSink): Promise<void> => {
+  const writer = open()
+  for (const [size, restore] of [
+    [9, 0],
+    [10, 0],
+    [10, 0],
+    [99, 0],
+    [100, 0],
+    [8, 1],
+    [10, 1],
+    [11, 1],
+  ] as const) {
+    const note = buildNote(size, restore)
+    await writer.put(size, note, restore)
+    expect([await writer.latest(true), await open().latest(true)]).toEqual([note, note])
+    expect(await open().lastRestoreNumber({ size, note }, 0)).toBe(restore)
+  }
+  await expect(writer.put(9, buildNote(9, 2))).rejects.toThrow('other content')
+}
+
+it.each([
+  ['https://cos.ap-singapore.myqcloud.com', 'https://audit-125.cos.ap-singapore.myqcloud.com/'],
+  ['https://audit-125.cos.ap-singapore.myqcloud.com', 'https://audit-125.cos.ap-singapore.myqcloud.com/'],
+  ['https://minio.test:9000', 'https://minio.test:9000/audit-125/'],
+])('addresses a bucket at %s as %s', (endpoint, url) => {
+  expect(getBucketUrl(endpoint, 'audit-125').href).toBe(url)
+})
+
 describe('checkpoint storage in a directory', () => {
+  it('finds the newest checkpoint if latest.txt cannot be replaced', async () => {
+    const storage = createDirectoryStorage(createTestDirectory())
+    await storage.create('latest.txt', buildNote(9))
+
+    await expectNewestCheckpoints(() => createListingSink({ ...storage, replace: () => Promise.reject(new Error('write-once')) }))
+  })
+
+  it('ignores a latest.txt that was set back, and completes a file that a full disk cut short', async () => {
+    const directory = createTestDirectory()
+    const sink = openCheckpointSink(directory)
+    await sink.put(2, buildNote(2))
+    writeFileSync(join(directory, 'latest.txt'), buildNote(1))
+    writeFileSync(join(directory, 'checkpoint-3.txt'), '')
+    expect(await sink.latest(true)).toBe(buildNote(2))
+
+    await sink.put(3, buildNote(3))
+
+    expect(readFileSync(join(directory, 'checkpoint-3.txt'), 'utf8')).toBe(buildNote(3))
+  })
+
   it('stores each checkpoint in a file named after its tree size, and returns the latest checkpoint', async () => {
     const directory = join(createTestDirectory(), 'deep', 'sink')
     const sink = openCheckpointSink(directory)
@@ -77,6 +130,7 @@ describe('checkpoint storage over HTTPS', () => {
   it.each<[string, RequestListener, RegExp]>([
     ['denies access', (_, response) => void response.writeHead(403).end('no'), /responded with 403/],
     ['redirects', (_, response) => void response.writeHead(302, { Location: `https://${closedAddress}/` }).end(), /responded with 302/],
+    ['shows a sign-in page', (_, response) => void response.end('<!DOCTYPE html>Sign in'), /returned a web page/],
     ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
     ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
   ])('fails if the server %s, and does not reveal the password or query string', async (_, listener, expectedMessage) => {
@@ -89,6 +143,21 @@ describe('checkpoint storage over HTTPS', () => {
       expect(error?.message).toMatch(expectedMessage)
       expect(`${error?.message} ${sink.name}`).not.toContain('secret')
     }
+  })
+
+  it('finds the newest checkpoint on a server that never replaces a file', async () => {
+    const files = new Map<string, string>()
+    const { name } = await startSink(async (request, response) => {
+      const content = files.get(request.url!)
+      if (request.method === 'GET') {
+        response.writeHead(content === undefined ? 404 : 200).end(content)
+        return
+      }
+      files.set(request.url!, content ?? Buffer.concat(await Array.fromAsync<Buffer>(request)).toString())
+      response.writeHead(content === undefined ? 201 : 409).end()
+    })
+
+    await expectNewestCheckpoints(() => openCheckpointSink(name))
   })
 
   it('stops reading an endless response', async () => {

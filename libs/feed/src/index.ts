@@ -7,6 +7,20 @@ export { findEventSchema, eventSchemas } from './event-schemas.js'
 export { createFeed, type Feed } from './feed.js'
 export { feedEventTypes, type FeedFilter } from './filter.js'
 export type { FeedPage } from './page.js'
-export { createConsumerStore, type ConsumerStore, type ConsumerRecord, type ConsumerProgressResult } from './consumers/consumer-store.js'
-export { maxConsumers, maxConsumersPerOwner, getConsumerOwner, type ConsumerRegistration } from './consumers/registry.js'
+export {
+  createConsumerStore,
+  feedStreams,
+  type ConsumerStore,
+  type ConsumerRecord,
+  type ConsumerProgressResult,
+} from './consumers/consumer-store.js'
+export {
+  maxConsumers,
+  maxConsumersPerOwner,
+  findRemovedKey,
+  getConsumerOwner,
+  readConsumerRegistry,
+  type ConsumerRegistry,
+  type ConsumerRegistration,
+} from './consumers/registry.js'
 export type { BacklogScanLimits, ConsumerBacklog } from './backlog.js'

@@ -50,3 +50,6 @@ export const bookkeepingStreams = [
   'idempotency-',
   'drift',
 ] as const
+
+/** Followed by the ID of a console session that was ended by signing out. */
+export const signOutStreamPrefix = 'signOut-'

@@ -26,5 +26,6 @@ export {
   getRemedyForVendorCode,
   type VendorProblemType,
 } from './vendor-codes.js'
-export { toRfc3339, toUnixMs } from './translate/time.js'
+export { lacksUtcOffset, toRfc3339, toUnixMs } from './translate/time.js'
+export { findTimeWarning, type TimeWarning } from './callbacks/time-warning.js'
 export * from './wire/index.js'

@@ -1,12 +1,5 @@
-import { Agent, EnvHttpProxyAgent, Pool, setGlobalDispatcher, type buildConnector, type Dispatcher } from 'undici'
-import { isLoopbackHost } from './is-loopback-host.js'
-
-/** The values of `HTTP_PROXY`, `HTTPS_PROXY`, and `NO_PROXY`. An unset variable is an empty string. The URLs may contain a password. */
-export interface ProxySettings {
-  readonly httpProxy: string
-  readonly httpsProxy: string
-  readonly noProxy: string
-}
+import { Agent, Pool, ProxyAgent, setGlobalDispatcher, type buildConnector, type Dispatcher } from 'undici'
+import { selectProxy, type ProxySettings } from './select-proxy.js'
 
 interface DispatcherOptions {
   /** The options of the connection pool for each origin. */
@@ -39,10 +32,12 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
     }
     return Object.assign(client, { connect })
   }
-  const proxyOptions = { ...directOptions, ...proxy, proxyTls: { timeout }, requestTls: { timeout, ca }, clientFactory: createTunnelClient }
-  // Bypass the proxy for loopback addresses here. undici does not do so by default, and its `noProxy` option does not support IP ranges.
+  const proxyOptions = { ...directOptions, proxyTls: { timeout }, requestTls: { timeout, ca }, clientFactory: createTunnelClient }
   return new Agent({
-    factory: (origin) => (isLoopbackHost(new URL(origin).hostname) ? new Pool(origin, directOptions) : new EnvHttpProxyAgent(proxyOptions)),
+    factory: (origin) => {
+      const uri = selectProxy(proxy, origin)
+      return uri === undefined ? new Pool(origin, directOptions) : new ProxyAgent({ ...proxyOptions, uri })
+    },
   })
 }
 

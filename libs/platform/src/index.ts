@@ -2,7 +2,7 @@
 // logging, metrics, and health checks. To follow a request, start with `http/request-checks.ts` and `auth/guard-routes.ts`.
 // For configuration, start with `settings/load-settings.ts`.
 export { CurrentRequester, AllowKeyInQuery, Public, RequireAnyScope, RequireScopes, type AuthenticatedRequest } from './auth/decorators.js'
-export { createSessionManager, type Session, type SessionManager } from './auth/sessions.js'
+export { createSessionManager, type Session, type SessionManager, type SignOutRegistry } from './auth/sessions.js'
 export { createCredentialResolver, type CredentialResolver } from './auth/credential-resolver.js'
 export { createFailedAuthLimiter, type FailedAuthLimiter } from './auth/failed-auth-limiter.js'
 export { hasScope, type RouteAccess, type Requester, type Scope } from './auth/credential.js'

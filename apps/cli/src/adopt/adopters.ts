@@ -92,7 +92,7 @@ export const createRemoteAdopter = ({ call }: ServiceClient): RoomAdopter => ({
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }
     const response = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)
     if (!(response instanceof Response)) {
-      return response.status === 404 ? { outcome: 'absent' } : fromServiceFailure(response)
+      return response.status === 404 && response.type !== undefined ? { outcome: 'absent' } : fromServiceFailure(response)
     }
     const { reconciliation } = (await response.json()) as { reconciliation: { outcome: string; exists: boolean } }
     if (!reconciliation.exists) {

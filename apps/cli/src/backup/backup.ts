@@ -6,6 +6,7 @@ import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
 import { formatCount, print, printError, UserError } from '../run-command.js'
 import { checkStoreExists, readLedgerFile } from '../stores.js'
 import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
+import { assertSpaceForBackup, getPartialCopyPath, lockBackup, removeInterruptedBackup } from './partial-backup.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
 
 /**
@@ -20,6 +21,7 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
   }
   const directory = resolve(directoryArgument)
   const isNewDirectory = !existsSync(directory)
+  removeInterruptedBackup(directory)
   createPrivateDirectory(directory)
   try {
     const eventCount = await writeBackup(ledgerFile, settings.audit.signingKeyFile, directory)
@@ -42,9 +44,11 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
 
 /** @returns the number of events in the backup */
 const writeBackup = async (ledgerFile: string, keyFile: string, directory: string): Promise<number> => {
+  using _lock = lockBackup(directory)
+  assertSpaceForBackup(ledgerFile, directory)
   const backup = getBackupFiles(directory)
   // Write to a temporary name and rename the file at the end, so that an interrupted backup cannot be mistaken for a complete backup.
-  const partialCopy = `${backup.ledger}.part`
+  const partialCopy = getPartialCopyPath(directory)
   const eventCount = await createVerifiedCopy(ledgerFile, partialCopy)
   await readLedgerFile(partialCopy, async (log) => {
     const keyProblem = checkSigningKey(keyFile, (await readRegisteredSigningKeys(log)).at(-1)?.verifier)

@@ -4,9 +4,11 @@ import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
 import { isSqliteEventStore } from '#store/sqlite'
 import { formatCount, toSingleLine } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
+import { readSubscribers, type Subscribers } from './subscribers.js'
 
 /** Information from the existing ledger, which is read before a restore replaces that ledger with a backup. */
 export interface ReplacedLedger {
+  readonly subscribers: Subscribers
   readonly lastCheckpoint: SignedCheckpoint | undefined
   readonly lastRestoreNumber: number
   readonly erasures: readonly RecordedEvent[]
@@ -22,6 +24,7 @@ export const readReplacedLedger = async (path: string): Promise<ReplacedLedger |
     return undefined
   }
   return readLedgerFile(path, async (log) => ({
+    subscribers: await readSubscribers(log),
     lastCheckpoint: await readLastCheckpoint(log),
     lastRestoreNumber: (await readRestores(log)).at(-1)?.number ?? 0,
     erasures: await readErasures(log),

@@ -13,6 +13,7 @@ import { chooseOldDataDestination, moveDataAside } from './move-aside.js'
 import { recordRestore } from './record-restore.js'
 import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
+import { describeRestoredSubscribers, readSubscribers } from './subscribers.js'
 
 interface RestoreOptions {
   readonly reason?: string
@@ -52,10 +53,12 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const isKeyReplaced = needsKeyFromBackup(settings.audit.signingKeyFile, backup.key, ledgerKey)
   const replaced = await readReplacedLedger(ledgerFile)
   const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
+  const subscriberChanges = describeRestoredSubscribers(await readLedgerFile(stagedFile, readSubscribers), replaced?.subscribers)
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
 
   // Print the lost erasures now. If a later step is interrupted, a second run cannot list them, because the old ledger has been moved away.
   print(`${lostErasures}\n`)
+  print(subscriberChanges)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseOldDataDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(

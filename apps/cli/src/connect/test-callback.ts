@@ -55,7 +55,11 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
     }
     const redirectUrl = response.headers.get('location')
     if (redirectUrl !== null) {
-      return failure(`HTTP ${response.status} redirects to ${redirectUrl}, which the vendor treats as a failure: run connect with that URL`)
+      // A gateway repeats the requested URL, which has the path secret and a valid signature.
+      const target = redirectUrl.replace(/([?#]|(\/|%2F)callbacks(\/|%2F)live).*$/is, '')
+      return failure(
+        `HTTP ${response.status} redirects to ${target}, which the vendor treats as a failure: run connect with that URL, or exempt /callbacks from the sign-in`,
+      )
     }
     return failure(
       `HTTP ${response.status} did not come from the service: check the upstream server and path rules in your proxy configuration`,

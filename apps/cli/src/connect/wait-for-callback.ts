@@ -47,7 +47,9 @@ const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackStat
 type HealthResponse = { readonly details?: { readonly callbacks?: Pick<CallbackState, 'lastReceivedAt'> } }
 
 const fetchCallbackState = async (publicUrl: string): Promise<CallbackState | undefined> => {
-  const response = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
+  const response = await fetch(`${publicUrl}/health/ready`, { redirect: 'manual', signal: AbortSignal.timeout(5_000) }).catch(
+    () => undefined,
+  )
   const health = (await response?.json().catch(() => undefined)) as HealthResponse | undefined
   const serviceTime = Date.parse(response?.headers.get('date') ?? '')
   return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, serviceTime }

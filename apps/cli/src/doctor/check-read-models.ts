@@ -20,7 +20,7 @@ export const checkReadModels = async ({
     return []
   }
   const url = `${getLocalUrl(host, port)}/health/ready`
-  const readiness = (await fetch(url, { signal: AbortSignal.timeout(10_000) })
+  const readiness = (await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })
     .then((response) => response.json())
     .catch(() => undefined)) as Readiness | undefined
   const details = readiness?.details

@@ -9,9 +9,13 @@ import { readLedgerFile } from '../stores.js'
 import { checkCheckpoints, checkSigning } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
 import { checkStreams } from './check-streams.js'
+import { checkWebhookKeys } from './check-webhooks.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
-type StoreCheckSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
+type StoreCheckSettings = Pick<
+  Settings,
+  'apiKeysFile' | 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'
+>
 
 /** Opens the store the way the service would, without writing any events. */
 export const checkEventStore = async (settings: StoreCheckSettings): Promise<readonly DoctorFinding[]> => {
@@ -50,6 +54,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
           ? [...(await checkProjections(projections())), ...(await checkStreams(store)), ...(await checkErasedDataOnDisk(opened))]
           : []),
         ...(await checkSigning(settings, store)),
+        ...(await checkWebhookKeys(settings, store)),
       ]
     } finally {
       await store.close()
@@ -57,7 +62,11 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
   } catch (error) {
     const reason = error instanceof UnusableStoreFileError ? error.reason : undefined
     if (reason === 'inUse') {
-      return [await checkLockHolder(path!, settings), ...(await readLedgerFile(path!, (log) => checkCheckpoints(settings, log)))]
+      const findings = await readLedgerFile(path!, async (log) => [
+        ...(await checkCheckpoints(settings, log)),
+        ...(await checkWebhookKeys(settings, log)),
+      ])
+      return [await checkLockHolder(path!, settings), ...findings]
     }
     const remedy = reason && remedies[reason]
     return [
@@ -77,8 +86,8 @@ const remedies: Partial<Record<StoreFileErrorReason, string>> = {
 /** Checks whether the running service is the process that has locked the database file. If so, the lock is not a problem. */
 const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
   const url = getLocalUrl(host, port)
-  const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
-  return response?.ok
+  const response = await fetch(`${url}/health/live`, { redirect: 'manual', signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
+  return response?.ok && !response.headers.get('content-type')?.startsWith('text/html')
     ? createOkFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)
     : createErrorFinding(
         'store',

@@ -6,7 +6,7 @@ import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkInbox } from './check-inbox.js'
 import { checkRetention } from './check-retention.js'
-import { describeProxy } from './check-proxy.js'
+import { checkProxy } from './check-proxy.js'
 import { checkReadModels } from './check-read-models.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
@@ -62,7 +62,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
-  yield* describeProxy(settings)
+  yield* await checkProxy(settings)
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !isVariableSet(env, 'API_KEYS_FILE'))

@@ -27,7 +27,17 @@ export const importCallbacks = async (file: string, options: ServiceOptions): Pr
   return runImport(file, fingerprint, importer).finally(importer.close)
 }
 
-const zeroCounts: ImportCounts = { recorded: 0, duplicate: 0, quarantined: 0, kept: 0, ignored: 0, rejected: 0, erased: 0 }
+const zeroCounts: ImportCounts = {
+  recorded: 0,
+  duplicate: 0,
+  quarantined: 0,
+  kept: 0,
+  ignored: 0,
+  rejected: 0,
+  erased: 0,
+  implausible: 0,
+  'no-offset': 0,
+}
 
 const runImport = async (
   file: string,
@@ -61,6 +71,7 @@ const runImport = async (
     }
   }).finally(() => process.off('SIGINT', stop).off('SIGTERM', stop))
   const { tally, lines } = progress
+  warnAboutTimes(tally)
   if (isStopped) {
     print(`${formatSummary(tally)}\nStopped after line ${lines}. Run the same command again to continue.\n`)
     return 1
@@ -71,6 +82,17 @@ const runImport = async (
   }
   print(`${formatSummary(tally)}${tally.rejected > 0 ? `\nThe rejected lines and the reasons are in ${rejected.path}.` : ''}\n`)
   return tally.rejected > 0 ? 1 : 0
+}
+
+const warnAboutTimes = ({ implausible, 'no-offset': withoutOffset }: ImportCounts): void => {
+  if (implausible > 0) {
+    printError(
+      `Warning: ${formatCount(implausible, 'line')} had an implausible time, so receivedAt was used. See the implausible-time anomalies.`,
+    )
+  }
+  if (withoutOffset > 0) {
+    printError(`Warning: ${formatCount(withoutOffset, 'line')} had no time except a receivedAt without an offset, which was read as UTC.`)
+  }
 }
 
 const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased }: ImportCounts): string => {
@@ -94,6 +116,9 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
   for (const { number, text, why } of lines) {
     const outcome = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
     tally[outcome.result] += 1
+    if ('timeWarning' in outcome && outcome.timeWarning) {
+      tally[outcome.timeWarning] += 1
+    }
     if (outcome.result === 'rejected') {
       rejected.push({ line: number, why: outcome.why, text })
     }

@@ -1,10 +1,11 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tryParseJson } from '#formats'
 import type { ImportResult } from '#ledger'
+import type { TimeWarning } from '#live-engine'
 import { UserError } from '../run-command.js'
 import type { Importer } from './importers.js'
 
-export type ImportCounts = Readonly<Record<ImportResult['result'], number>>
+export type ImportCounts = Readonly<Record<ImportResult['result'] | TimeWarning, number>>
 
 /** The saved progress of an import. All input up to the saved offset has been processed and flushed to disk. */
 export interface ImportProgress {

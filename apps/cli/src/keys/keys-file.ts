@@ -13,8 +13,8 @@ import {
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { decodeText } from '#formats'
-import { checkDirectoryWritable, checkFileAccess, parseApiKeys } from '#platform/settings'
-import { getErrorCode, UserError } from '../run-command.js'
+import { checkDirectoryWritable, checkFileAccess, openApiKeys, parseApiKeys } from '#platform/settings'
+import { getErrorCode, printError, UserError } from '../run-command.js'
 
 export interface KeyEntry {
   readonly id: string
@@ -58,6 +58,18 @@ export const updateKeyEntries = async (file: string, update: (entries: readonly 
     overwriteFile(file, Buffer.from(text))
   } finally {
     releaseLock()
+  }
+}
+
+/** Checks the file by the rules of a service with a real vendor, and warns if that service would reject it. Returns true if it would. */
+export const warnIfServiceRejects = (file: string): boolean => {
+  try {
+    openApiKeys(file)
+    return false
+  } catch (error) {
+    printError(`Warning: ${(error as Error).message}`)
+    printError('Until you fix this, a service with a real vendor rejects the file. A running service keeps accepting its previous keys.')
+    return true
   }
 }
 

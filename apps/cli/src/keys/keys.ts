@@ -4,7 +4,7 @@ import { createSettingsReader, scopes as knownScopes, SettingsError } from '#pla
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { formatTable, print, printError, UserError } from '../run-command.js'
 import { readEnv } from '../settings.js'
-import { readKeyEntries, updateKeyEntries, type KeyEntry } from './keys-file.js'
+import { readKeyEntries, updateKeyEntries, warnIfServiceRejects, type KeyEntry } from './keys-file.js'
 
 interface KeysOptions {
   readonly file?: string
@@ -22,18 +22,23 @@ export const addKey = async (id: string, options: AddKeyOptions): Promise<void> 
   const newEntry = { id, sha256: hash('sha256', secret), scopes: parseScopes(options.scopes), mayActFor: options.mayActFor ?? false }
   const appendEntry = (entries: readonly KeyEntry[]): readonly KeyEntry[] => {
     if (entries.some((entry) => entry.id === id)) {
-      throw new UserError(`${file} already has a key with the ID ${id}. Choose another ID, or remove that key first.`)
+      throw new UserError(
+        `${file} already has a key with the ID ${id}. Choose another ID, or give that key a new secret with: room-ledger keys rotate ${id}`,
+      )
     }
     return [...entries, newEntry]
   }
   await withPreservedFileOwnership(() => updateKeyEntries(file, appendEntry), [file])
   print(`${secret}\n`)
   printError(`Added the key ${id} to ${file}. Save its secret now, because it cannot be shown again.`)
+  warnIfServiceRejects(file)
 }
 
 /** Runs `room-ledger keys list`. */
 export const listKeys = (options: KeysOptions & { readonly json?: boolean }): void => {
-  const keys = readKeyEntries(findExistingKeysFile(options)).map(({ id, scopes, mayActFor = false }) => ({ id, scopes, mayActFor }))
+  const file = findExistingKeysFile(options)
+  const keys = readKeyEntries(file).map(({ id, scopes, mayActFor = false }) => ({ id, scopes, mayActFor }))
+  warnIfServiceRejects(file)
   if (options.json) {
     print(`${JSON.stringify(keys, null, 2)}\n`)
     return
@@ -46,12 +51,33 @@ export const listKeys = (options: KeysOptions & { readonly json?: boolean }): vo
 export const removeKey = async (id: string, options: KeysOptions): Promise<void> => {
   const file = findExistingKeysFile(options)
   await updateKeyEntries(file, (entries) => {
-    if (!entries.some((entry) => entry.id === id)) {
-      throw new UserError(`${file} has no key with the ID ${id}. To see the IDs, run: room-ledger keys list`)
-    }
+    assertKeyExists(entries, id, file)
     return entries.filter((entry) => entry.id !== id)
   })
-  print(`Removed the key ${id} from ${file}. A running service stops accepting it within a few seconds.\n`)
+  const effect = warnIfServiceRejects(file) ? 'It is not revoked yet.' : 'A running service stops accepting it within a few seconds.'
+  print(`Removed the key ${id} from ${file}. ${effect}\n`)
+  print(
+    'Webhooks that this key created keep receiving events. Find them with room-ledger doctor, and end them with room-ledger webhooks delete.\n',
+  )
+}
+
+/** Runs `room-ledger keys rotate`. The ID stays, so the client keeps its consumers, webhooks, and idempotency keys. */
+export const rotateApiKey = async (id: string, options: KeysOptions): Promise<void> => {
+  const file = findExistingKeysFile(options)
+  const secret = randomBytes(32).toString('hex')
+  await updateKeyEntries(file, (entries) => {
+    assertKeyExists(entries, id, file)
+    return entries.map((entry) => (entry.id === id ? { ...entry, sha256: hash('sha256', secret) } : entry))
+  })
+  print(`${secret}\n`)
+  const effect = warnIfServiceRejects(file) ? 'is not revoked yet' : 'stops working within a few seconds'
+  printError(`The key ${id} has a new secret. Save it now, because it cannot be shown again. The old secret ${effect}.`)
+}
+
+const assertKeyExists = (entries: readonly KeyEntry[], id: string, file: string): void => {
+  if (!entries.some((entry) => entry.id === id)) {
+    throw new UserError(`${file} has no key with the ID ${id}. To see the IDs, run: room-ledger keys list`)
+  }
 }
 
 /**

@@ -17,8 +17,10 @@ import {
   type SessionManager,
   type Settings,
 } from '#platform'
+import type { EventStore } from '#store'
 import type { SigningKey } from '../infrastructure/signing-key.js'
-import { API_KEYS, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
+import { API_KEYS, EVENT_STORE, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
+import { createSignOutRegistry } from './sign-out-registry.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
@@ -54,9 +56,9 @@ export const authProviders: Provider[] = [
   },
   {
     provide: SESSION_MANAGER,
-    inject: [SETTINGS, API_KEYS, SIGNING_KEY],
-    useFactory: ({ oidc, publicUrl }: Settings, apiKeys: ApiKeys | undefined, signingKey: SigningKey): SessionManager =>
-      createSessionManager({ secret: cookieSecret(signingKey), apiKeys, oidc, publicUrl }),
+    inject: [SETTINGS, API_KEYS, SIGNING_KEY, EVENT_STORE],
+    useFactory: ({ oidc, publicUrl }: Settings, apiKeys: ApiKeys | undefined, signingKey: SigningKey, store: EventStore): SessionManager =>
+      createSessionManager({ secret: cookieSecret(signingKey), apiKeys, signOuts: createSignOutRegistry(store), oidc, publicUrl }),
   },
   {
     provide: OIDC_SIGN_IN,

@@ -41,8 +41,8 @@ export class SessionController {
 
   @Get()
   @ApiOperation({ summary: 'Get the current console session' })
-  getSession(@Req() request: FastifyRequest): SessionState {
-    return this.presentSession(this.sessions.find(request))
+  async getSession(@Req() request: FastifyRequest): Promise<SessionState> {
+    return this.presentSession(await this.sessions.find(request))
   }
 
   @Post()
@@ -68,9 +68,9 @@ export class SessionController {
   @Delete()
   @HttpCode(204)
   @ApiOperation({ summary: 'Sign out' })
-  signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): void {
+  async signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<void> {
     this.sessions.rejectCrossSite(request)
-    this.sessions.end(request, reply)
+    await this.sessions.end(request, reply)
   }
 
   private presentSession(session: Session | undefined): SessionState {

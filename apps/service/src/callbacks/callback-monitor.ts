@@ -13,9 +13,6 @@ import type { ReceivedCallbackLog } from './received-callback-log.js'
  * - `failed`: the in-flight limit was reached, or neither the store nor the inbox took the callback.
  */
 const callbacksTotal = registerCounter('live_callbacks_total', 'Callbacks received, by result', ['result'])
-// Prometheus sees a counter's first increment only if it has scraped the zero before.
-callbacksTotal.inc({ result: 'refused' }, 0)
-callbacksTotal.inc({ result: 'failed' }, 0)
 
 const callbackLag = registerHistogram(
   'room_ledger_callback_lag_seconds',
@@ -63,6 +60,9 @@ export class CallbackMonitor {
     private readonly clock: Clock,
     private readonly inbox: Inbox,
   ) {
+    // Prometheus sees a counter's first increment only if it has scraped the zero before.
+    callbacksTotal.inc({ result: 'refused' }, 0)
+    callbacksTotal.inc({ result: 'failed' }, 0)
     this.neverReceived = new Set(listRequiredCommands(settings.live))
     this.logRejection = createThrottledReporter((reason, sender, count) =>
       logger.warn({ context: 'callbacks', reason, sender, count }, `Callback rejected: ${reason}`),

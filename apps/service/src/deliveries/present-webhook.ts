@@ -4,7 +4,7 @@ import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
 
 /** Returns a webhook as the API shows it, without its secrets. */
-export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[]) => {
+export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[], keyRemoved: boolean) => {
   const { name, from, types, createdAt, createdBy } = webhook.registration
   const { url, roomId, batch, state, why } = getWebhookSettings(webhook.registration)
   const deliveryState = getDeliveryState(webhook)
@@ -21,6 +21,8 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     why: why ?? null,
     createdAt,
     createdBy: createdBy as unknown as Requester,
+    /** True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
+    keyRemoved,
     position: deliveryState.place,
     /**
      * The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if

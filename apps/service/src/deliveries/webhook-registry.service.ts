@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { ConsumerStore, Feed, ConsumerRecord, FeedLocation, ConsumerRegistration } from '#feed'
+import { findRemovedKey, type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration } from '#feed'
 import {
   updateDeliveryState,
   resetRetries,
@@ -8,9 +8,10 @@ import {
   type SkipFailureReason,
   type getWebhookSettings,
 } from '#feed/deliveries'
-import type { Requester } from '#platform'
+import type { ApiKeys, Requester } from '#platform'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
+import { API_KEYS } from '../infrastructure/tokens.js'
 import { presentWebhook, type WebhookView } from './present-webhook.js'
 import { WEBHOOK_CONSUMERS } from './tokens.js'
 
@@ -26,7 +27,11 @@ const recentAttemptCount = 5
 /** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailableError`. */
 @Injectable()
 export class WebhookRegistry extends SubscriberRegistry {
-  constructor(@Inject(FEED) feed: Feed, @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore) {
+  constructor(
+    @Inject(FEED) feed: Feed,
+    @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore,
+    @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
+  ) {
     super('webhook', feed, consumers)
   }
 
@@ -39,7 +44,8 @@ export class WebhookRegistry extends SubscriberRegistry {
   async describe(webhook: ConsumerRecord): Promise<WebhookView> {
     const webhookWithLag = await this.withLag(webhook)
     const recentAttempts = await this.listAttempts(webhook.registration, recentAttemptCount)
-    return presentWebhook(webhookWithLag, recentAttempts)
+    const removedKey = findRemovedKey(webhook.registration, this.apiKeys?.list() ?? [])
+    return presentWebhook(webhookWithLag, recentAttempts, removedKey !== undefined)
   }
 
   /** Returns the most recent delivery attempts, newest first. */

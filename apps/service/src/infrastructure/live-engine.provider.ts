@@ -9,11 +9,6 @@ const vendorCalls = registerCounter(
   'Calls to the vendor, including retries, by API and outcome (ok, refused, throttled, configuration, unknown)',
   ['api', 'outcome'],
 )
-// Prometheus sees a counter's first increment only if it has scraped the zero before.
-for (const api of [...Object.values(restCommands), getSeatListCommand]) {
-  vendorCalls.inc({ api, outcome: 'configuration' }, 0)
-  vendorCalls.inc({ api, outcome: 'throttled' }, 0)
-}
 
 const unsentVendorCalls = registerCounter(
   'room_ledger_vendor_calls_held_total',
@@ -24,8 +19,13 @@ const unsentVendorCalls = registerCounter(
 export const liveEngineProvider: Provider<LiveEngineClient> = {
   provide: LIVE_ENGINE,
   inject: [SETTINGS, TRACING, LOGGER],
-  useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) =>
-    createLiveEngine({
+  useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) => {
+    // Prometheus sees a counter's first increment only if it has scraped the zero before.
+    for (const api of [...Object.values(restCommands), getSeatListCommand]) {
+      vendorCalls.inc({ api, outcome: 'configuration' }, 0)
+      vendorCalls.inc({ api, outcome: 'throttled' }, 0)
+    }
+    return createLiveEngine({
       ...settings.live,
       onAttempt: (api, outcome, durationMs) => {
         vendorCalls.inc({ api, outcome })
@@ -39,5 +39,6 @@ export const liveEngineProvider: Provider<LiveEngineClient> = {
           `The vendor rejected ${command} with ${errorCode}: ${remedy}`,
         )
       },
-    }),
+    })
+  },
 }

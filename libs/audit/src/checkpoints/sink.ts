@@ -14,5 +14,8 @@ export const openCheckpointSink = (location: string, s3?: S3Settings): Checkpoin
   if (/^https:\/\//i.test(location)) {
     return createHttpsSink(location)
   }
+  if (!s3 && /^s3:\/\//i.test(location)) {
+    throw new Error('An s3:// sink requires AUDIT_S3_ENDPOINT and an access key.')
+  }
   return createListingSink(s3 ? createS3Storage(location, s3) : createDirectoryStorage(location))
 }

@@ -24,7 +24,7 @@ interface ConsumerStreams {
   /** The name prefix of the progress streams. Each consumer has its own stream, whose last event contains the current progress. */
   readonly progress: string
 }
-const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
+export const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
 
 interface ConsumerStoreOptions {
   readonly store: EventStore

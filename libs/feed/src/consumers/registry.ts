@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { isForeignEvent, type Json, type JsonObject, type RecordedEvent } from '#store'
+import { isForeignEvent, type EventLog, type Json, type JsonObject, type RecordedEvent } from '#store'
 import { decodeFeedCursor } from '../cursor.js'
 
 /** The maximum number of consumers that can be registered at the same time. */
@@ -56,6 +56,16 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
 export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'createdBy'>): string => {
   const { kind, id } = (createdBy ?? {}) as { readonly kind?: Json; readonly id?: Json }
   return JSON.stringify([kind, id])
+}
+
+/** Reads the consumers of a registry stream from a log that may be read-only. */
+export const readConsumerRegistry = async (log: EventLog, stream: string): Promise<ConsumerRegistry> =>
+  evolveConsumerRegistry(new Map(), await Array.fromAsync(log.readStream(stream)))
+
+/** Returns the ID of the API key that registered a consumer, if that key is not among `keys`. */
+export const findRemovedKey = ({ createdBy }: ConsumerRegistration, keys: readonly { readonly id: string }[]): string | undefined => {
+  const { kind, id } = (createdBy ?? {}) as { readonly kind?: string; readonly id?: string }
+  return kind === 'apiKey' && !keys.some((key) => key.id === id) ? id : undefined
 }
 
 /** Checks whether a consumer can be registered. If the name is taken, returns `same` for identical settings and `exists` otherwise. */

@@ -1,3 +1,5 @@
+import { findTimeWarning, type TimeWarning } from '#live-engine'
+import { isPlausibleTime } from '#room'
 import { parseImportLine } from './import-line.js'
 import type { ImportTracker } from './import-tracker.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
@@ -5,7 +7,7 @@ import type { CallbackReceiver } from './receive-callbacks.js'
 /** The result of importing one line. */
 export type ImportResult =
   /** `erased` means that the line was skipped, because an erased event has the same command, time, and room ID. */
-  | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased' }
+  | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'; readonly timeWarning?: TimeWarning }
   /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 
@@ -35,6 +37,10 @@ export const createCallbackImporter =
       const receipt = receipts.next().value!
       if (receipt.kind === 'refused') {
         return { result: 'rejected', why: `body is ${receipt.why}` }
+      }
+      const timeWarning = receipt.kind === 'recorded' ? findTimeWarning(line, time, isPlausibleTime) : undefined
+      if (timeWarning) {
+        return { result: 'recorded', timeWarning }
       }
       return receipt.kind === 'quarantined' ? { result: 'quarantined', why: receipt.why } : { result: receipt.kind }
     })

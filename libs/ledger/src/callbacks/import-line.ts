@@ -1,5 +1,5 @@
 import { readRawJsonMembers, tryParseJson } from '#formats'
-import { importedCallbackSource, toRfc3339, toUnixMs, type RawCallback } from '#live-engine'
+import { importedCallbackSource, lacksUtcOffset, toRfc3339, toUnixMs, type RawCallback } from '#live-engine'
 import { earliestPlausibleTime } from '#room'
 import { hasLogFields, extractLoggedCallback, type LoggedCallback } from './log-line.js'
 
@@ -55,22 +55,20 @@ export const parseImportLine = (text: string, now: string): RawCallback | Invali
     }
     members.set(name, value)
   }
-  const time = toUnixMs(line['receivedAt'])
-  if (line['receivedAt'] !== undefined && time === undefined) {
+  if (line['receivedAt'] !== undefined && toUnixMs(line['receivedAt']) === undefined) {
     return invalid('receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z')
   }
   // Use the body's original text, because parsing can change long numbers. For example, 144115216631667826 loses its last digits.
-  return validateCallback({ ...line, receivedAt: time, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
+  return validateCallback({ ...line, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
 }
 
 /** Validates the fields of a line in any format, and builds the callback. */
-const validateCallback = (
-  fields: Partial<Record<keyof LoggedCallback, unknown>> & Pick<LoggedCallback, 'receivedAt'>,
-  now: string,
-): RawCallback | InvalidLine => {
-  const receivedAt = fields.receivedAt === undefined ? undefined : toRfc3339(fields.receivedAt)
+const validateCallback = (fields: Partial<Record<keyof LoggedCallback, unknown>>, now: string): RawCallback | InvalidLine => {
+  const time = toUnixMs(fields.receivedAt)
+  const receivedAt = time === undefined ? undefined : toRfc3339(time)
+  const mayBeLocalTime = lacksUtcOffset(fields.receivedAt)
   if (receivedAt !== undefined && receivedAt > now) {
-    return invalid('receivedAt is in the future')
+    return invalid(`receivedAt is in the future${mayBeLocalTime ? '. If it is local time, add its offset, such as +08:00' : ''}`)
   }
   if (receivedAt !== undefined && receivedAt < earliestPlausibleTime) {
     return invalid('receivedAt is before 2015')
@@ -102,7 +100,15 @@ const validateCallback = (
     return invalid('body contains an unpaired surrogate, which is not valid Unicode')
   }
   const { command, clientIp, optPlatform } = fields as LoggedCallback
-  return { command, clientIp, optPlatform, receivedFrom: importedCallbackSource, receivedAt, body }
+  return {
+    command,
+    clientIp,
+    optPlatform,
+    receivedFrom: importedCallbackSource,
+    receivedAt,
+    ...(mayBeLocalTime && { mayBeLocalTime }),
+    body,
+  }
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

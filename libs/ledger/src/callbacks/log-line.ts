@@ -9,8 +9,8 @@ export interface LoggedCallback {
   readonly command?: string | undefined
   readonly clientIp?: string | undefined
   readonly optPlatform?: string | undefined
-  /** Unix milliseconds. */
-  readonly receivedAt?: number | undefined
+  /** The timestamp as the log has it. */
+  readonly receivedAt?: string | undefined
   /** The HTTP status of the response to the vendor's request. */
   readonly status?: number | undefined
 }
@@ -107,8 +107,8 @@ const parseCallbackQuery = (value: string): ReadonlyMap<string, string> | undefi
  * Finds the first timestamp in the text, trying both the whole text and its individual words. Small numbers, such as durations, are
  * ignored.
  */
-const findTimestamp = (text: string): number | undefined =>
-  [text, ...text.split(/[\s[\],]+/)].map(toUnixMs).find((time) => time !== undefined && time >= Date.parse(earliestPlausibleTime))
+const findTimestamp = (text: string): string | undefined =>
+  [text, ...text.split(/[\s[\],]+/)].find((time) => (toUnixMs(time) ?? 0) >= Date.parse(earliestPlausibleTime))
 
 /** Decodes consecutive nginx `\xNN` escapes. They must be decoded together, because a non-ASCII character takes several bytes. */
 const unescapeBytes = (escaped: string): string =>

@@ -14,6 +14,7 @@ import {
   expiredRoomStreamPrefix,
   legalHoldsStream,
   quarantinePrefix,
+  signOutStreamPrefix,
 } from '../streams.js'
 
 const { arrayOf, findInvalidField, isBoolean, isNumber, isObject, isString, isText, isTime, objectWith, optional } = fieldChecks
@@ -146,6 +147,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
       DriftResumed: {},
     }),
     'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
+    [signOutStreamPrefix]: unaudited({ SessionEnded: {} }),
     feedConsumers: consumerRegistry,
     forwards: consumerRegistry,
     webhooks: webhookRegistry,

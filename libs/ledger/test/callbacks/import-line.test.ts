@@ -63,8 +63,10 @@ describe('parseImportLine', () => {
       clientIp,
       optPlatform,
       receivedAt: at,
+      mayBeLocalTime = false,
       ...otherFields
     } = parseImportLine(line, now) as unknown as Record<string, unknown>
+    expect(mayBeLocalTime).toBe(/\d-\d\d \d\d:[\d:.]+[",]/.test(line))
     expect(otherFields).toEqual({ receivedFrom: 'import', body })
     const requestDetails = { command, clientIp, optPlatform, receivedAt: at }
     expect(requestDetails).toEqual({

@@ -89,7 +89,13 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
     const isCreate = command === callbackCommands.created
-    const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt: getReceivedAt(raw, now), isPlausible })
+    const occurrence = readOccurrenceTime(body, info, {
+      isCreate,
+      now,
+      receivedAt: getReceivedAt(raw, now),
+      mayBeLocalTime: raw.mayBeLocalTime,
+      isPlausible,
+    })
     const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
     const fact = roomEventParsers[classified.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0) {
@@ -163,7 +169,13 @@ const readOnAirCallback = (
     return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId, accounts, callback: toEvidence() } }
   }
 
-  const occurrence = readOccurrenceTime(body, info, { isCreate: false, now, receivedAt: getReceivedAt(raw, now), isPlausible })
+  const occurrence = readOccurrenceTime(body, info, {
+    isCreate: false,
+    now,
+    receivedAt: getReceivedAt(raw, now),
+    mayBeLocalTime: raw.mayBeLocalTime,
+    isPlausible,
+  })
   if (!occurrence) {
     return { kind: 'refused', why: missingTimeReason }
   }
@@ -232,6 +244,8 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   readonly receivedFrom: string
   /** The original receipt time (RFC 3339) of an imported or replayed callback. It is stored with the callback. */
   readonly receivedAt?: string | undefined
+  /** True if an imported `receivedAt` had no offset. */
+  readonly mayBeLocalTime?: boolean | undefined
   /** The body exactly as received. */
   readonly body: string | Uint8Array
   /** The original request, which is stored only if the callback will be forwarded. */

@@ -59,6 +59,12 @@ const parseDateString = (text: string): number | undefined => {
   return time && time > 0 ? Math.min(maxTimeMs, time) : undefined
 }
 
+/** Checks for a date and time without an offset, which `toUnixMs` reads as UTC although it may be local time. */
+export const lacksUtcOffset = (value: unknown): boolean => {
+  const match = typeof value === 'string' ? isoPattern.exec(value.trim()) : null
+  return match !== null && match.at(-1) === undefined
+}
+
 /** Rejects impossible dates. `Date.parse` would read February 30 as March 2. */
 const isValidDate = (date: string): boolean => {
   const time = Date.parse(`${date}T00:00:00Z`)
@@ -70,6 +76,8 @@ const normalizeOffset = (offset: string): string =>
   /^[+-]/.test(offset) ? `${offset.slice(0, 3)}:${offset.slice(3).replace(':', '') || '00'}` : 'Z'
 
 export const toRfc3339 = (unixMs: number): string => new Date(unixMs).toISOString()
+
+const maxUtcOffsetMs = 14 * 3_600_000
 
 export interface OccurrenceTime {
   readonly occurredAt: string
@@ -84,6 +92,8 @@ export interface OccurrenceTimeContext {
   readonly now: string
   /** When the callback was received, or undefined if that is unknown. */
   readonly receivedAt: string | undefined
+  /** True if `receivedAt` was given without an offset. */
+  readonly mayBeLocalTime?: boolean | undefined
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
 }
 
@@ -97,7 +107,7 @@ export interface OccurrenceTimeContext {
 export const readOccurrenceTime = (
   body: FieldReader,
   info: FieldReader,
-  { isCreate, now, receivedAt, isPlausible }: OccurrenceTimeContext,
+  { isCreate, now, receivedAt, mayBeLocalTime, isPlausible }: OccurrenceTimeContext,
 ): OccurrenceTime | undefined => {
   // Read `EventTime` from both `RoomInfo` and the top level, so that an unreadable value in either place is listed in `ignored`.
   const nestedEventTime = info.value('EventTime', toUnixMs)
@@ -105,7 +115,9 @@ export const readOccurrenceTime = (
   const createTime = isCreate ? readCreateTime(info) : undefined
   const claimedMs = eventTime ?? createTime
   const claimedAt = claimedMs === undefined ? undefined : toRfc3339(claimedMs)
-  if (claimedAt !== undefined && isPlausible(claimedAt, receivedAt ?? now)) {
+  const latestReceipt =
+    mayBeLocalTime && receivedAt ? toRfc3339(Math.min(Date.parse(receivedAt) + maxUtcOffsetMs, Date.parse(now))) : (receivedAt ?? now)
+  if (claimedAt !== undefined && isPlausible(claimedAt, latestReceipt)) {
     return { occurredAt: claimedAt, timeSource: eventTime === undefined ? 'createTime' : 'eventTime' }
   }
   return receivedAt === undefined

@@ -120,7 +120,7 @@ export const parseApiKeys = (text: string, file: string, { isSandbox = false }: 
     }
     if (!isSandbox && isHashOfWeakSecret(sha256.toString('hex'))) {
       throw new ApiKeysFileError(
-        `${location}: its secret is empty, a single character, or published in the documentation. Replace it with: room-ledger keys remove, then room-ledger keys add`,
+        `${location}: its secret is empty, a single character, or published in the documentation. Replace it with: room-ledger keys rotate ${credential.id}`,
       )
     }
     // If two keys had the same secret, we could not tell which key made a request.

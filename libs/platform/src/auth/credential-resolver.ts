@@ -12,7 +12,7 @@ export interface RequestCredentials {
   /** The API key or token from the query string. Set only on routes with `@AllowKeyInQuery()`. */
   readonly keyInQuery?: string | undefined
   /** Looks up the session if the request has no other credential. If it throws, the error becomes the response. */
-  readonly session?: (() => Credential | undefined) | undefined
+  readonly session?: (() => Promise<Credential> | undefined) | undefined
 }
 
 export interface CredentialResolverOptions {
@@ -64,7 +64,7 @@ export const createCredentialResolver = (
       if (/^Bearer +[^ ]/i.test(authorization ?? '')) {
         throw reject('The credential is malformed.', client)
       }
-      const sessionCredential = authorization === undefined ? session?.() : undefined
+      const sessionCredential = authorization === undefined ? await session?.() : undefined
       if (sessionCredential) {
         return sessionCredential
       }

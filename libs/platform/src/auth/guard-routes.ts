@@ -22,7 +22,7 @@ export interface GuardRoutesOptions {
   /** The scope required for `/docs` and its assets, the OpenAPI and AsyncAPI documents, and the event schemas. Default: public. */
   readonly docs?: Scope | undefined
   /** Looks up the session of a request that has no other credential. */
-  readonly session?: (request: AuthenticatedRequest) => Credential | undefined
+  readonly session?: (request: AuthenticatedRequest) => Promise<Credential> | undefined
   /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */

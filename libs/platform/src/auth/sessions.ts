@@ -23,19 +23,27 @@ export interface Session extends Credential {
   readonly expiresAt: number
 }
 
+/** The ended sessions of all instances. */
+export interface SignOutRegistry {
+  has(sessionId: string): Promise<boolean>
+  add(sessionId: string): Promise<void>
+}
+
 interface SessionManagerOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
   /** The secret that encrypts session cookies. It must be the same on all instances. */
   readonly secret: Uint8Array
   readonly apiKeys: ApiKeys | undefined
+  /** Without a registry, a sign-out applies only to this process. */
+  readonly signOuts?: SignOutRegistry
 }
 
 /**
  * Manages browser sessions. Each session is stored in a sealed cookie, so it survives restarts and works on every instance.
  *
  * A session lasts at most 12 hours. It ends earlier if its API key is removed or gets a new secret, or if its token expires. Signing out
- * also revokes copies of the cookie, but only on this instance and only until it restarts.
+ * also revokes copies of the cookie.
  */
-export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: SessionManagerOptions) => {
+export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUrl }: SessionManagerOptions) => {
   const cookie = createSealedCookie<SessionOwner & { readonly session: string }>({
     name: 'room-ledger-session',
     sameSite: 'Strict',
@@ -63,13 +71,34 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
     return oidc && issuer === trustedIssuer ? { kind, id, scopes, mayActFor: false } : undefined
   }
 
-  const find = (request: FastifyRequest): Session | undefined => {
+  const find = async (request: FastifyRequest): Promise<Session | undefined> => {
     const content = cookie.read(request)
     if (!content || revokedSessions.has(content.value.session)) {
       return undefined
     }
     const credential = toCredential(content.value)
+    if (credential && (await signOuts?.has(content.value.session))) {
+      revokedSessions.set(content.value.session, true, { ttl: maxSessionMs })
+      return undefined
+    }
     return credential && { ...credential, expiresAt: content.until }
+  }
+
+  const requireSession = async (request: FastifyRequest): Promise<Session> => {
+    const session = await find(request)
+    // An invalid session does not count as a failed authentication attempt. Browsers resend cookies automatically, and a valid cookie
+    // cannot be guessed.
+    if (!session) {
+      throw new Problem({ type: 'unauthorized', detail: 'The session has ended. Sign in again.' })
+    }
+    if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
+      throw new Problem({
+        type: 'forbidden',
+        detail:
+          'Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin.',
+      })
+    }
+    return session
   }
 
   return {
@@ -80,24 +109,11 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
      * @returns undefined if the request has no session cookie.
      * @throws Problem 401 if the session has ended, or 403 for a write that does not come from one of this service's pages.
      */
-    authenticate: (request: FastifyRequest): Session | undefined => {
+    authenticate: (request: FastifyRequest): Promise<Session> | undefined => {
       if (!cookie.isSent(request)) {
         return undefined
       }
-      const session = find(request)
-      // An invalid session does not count as a failed authentication attempt. Browsers resend cookies automatically, and a valid cookie
-      // cannot be guessed.
-      if (!session) {
-        throw new Problem({ type: 'unauthorized', detail: 'The session has ended. Sign in again.' })
-      }
-      if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
-        throw new Problem({
-          type: 'forbidden',
-          detail:
-            'Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin.',
-        })
-      }
-      return session
+      return requireSession(request)
     },
     /**
      * Rejects a request that comes from another website. Otherwise, that site could sign the user in as someone else.
@@ -116,12 +132,14 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
       cookie.write(request, reply, { ...toSessionOwner(credential), session: randomUUID() }, expiresAt)
       return { ...credential, expiresAt }
     },
-    end: (request: FastifyRequest, reply: FastifyReply): void => {
+    /** Removes the cookie even if the registry fails, and then throws the registry's error. */
+    end: async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
       const content = cookie.read(request)
-      if (content) {
-        revokedSessions.set(content.value.session, true, { ttl: content.until - Date.now() })
-      }
       cookie.remove(request, reply)
+      if (content) {
+        revokedSessions.set(content.value.session, true, { ttl: maxSessionMs })
+        await signOuts?.add(content.value.session)
+      }
     },
   }
 }

@@ -7,7 +7,6 @@ export const readProxySettings = (reader: SettingsReader): ProxySettings | undef
   const httpProxy = readProxyUrl(reader, 'HTTP_PROXY')
   const httpsProxy = readProxyUrl(reader, 'HTTPS_PROXY')
   const bypassedHosts = reader.list(selectSpelling(reader, 'NO_PROXY'))
-  // undici recognizes `*` only if it is the only entry in NO_PROXY.
   const noProxy = bypassedHosts.includes('*') ? '*' : bypassedHosts.join(',')
   return httpProxy === '' && httpsProxy === '' ? undefined : { httpProxy, httpsProxy, noProxy }
 }
@@ -50,9 +49,9 @@ export const applyProxySettings = async (proxy: ProxySettings | undefined): Prom
   if (!proxy) {
     return
   }
+  const { setGlobalFetchProxy, toGrpcNoProxy } = await import('#outbound')
   // The gRPC library reads `https_proxy` from the environment by itself, and has no exception for loopback.
   // oxlint-disable-next-line node/no-process-env
-  process.env['no_grpc_proxy'] ??= [proxy.noProxy, 'localhost', '127.0.0.0/8', '::1'].filter((hosts) => hosts !== '').join(',')
-  const { setGlobalFetchProxy } = await import('#outbound')
+  process.env['no_grpc_proxy'] ??= toGrpcNoProxy(proxy.noProxy)
   setGlobalFetchProxy(proxy)
 }

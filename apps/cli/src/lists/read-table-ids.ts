@@ -1,0 +1,181 @@
+import { parse } from 'csv-parse/sync'
+import { decodeCsvCell } from '#formats'
+import { printError } from '../run-command.js'
+import { findIdColumn, quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
+
+interface Row {
+  /** The line number, starting at 1. */
+  readonly line: number
+  readonly cells: readonly string[]
+}
+
+interface Header {
+  readonly rowIndex: number
+  readonly column: number
+}
+
+/** Matches the `sep=` line that declares the delimiter at the top of an Excel CSV file. */
+const delimiterDeclaration = /^"?sep=(.)"?[,;\t ]*$/i
+const defaultDelimiters = [',', ';', '\t', '|']
+/** Matches the line under the header of a Markdown or psql table, and the row count that psql prints at the end. */
+const tableDecoration = /^(:?-[-+]{2,}:?|\(\d+ rows?\))$/
+/** How many rows to search for the header. */
+const maxTitleRows = 20
+
+/**
+ * Reads IDs from a table, or from a list with one ID per line. If no header identifies the ID column, the first column is used,
+ * unless the list is strict.
+ * Skipped title and header rows are reported to the user, in case they contain real IDs.
+ * @throws UnclearListError
+ */
+export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[] => {
+  const lines = text.split(/\r\n|[\r\n\u0085\u2028\u2029]/)
+  const [, declaredDelimiter] = delimiterDeclaration.exec(lines[0]!) ?? []
+  // Replace the `sep=` line with an empty line instead of removing it, so that line numbers stay correct.
+  const content = declaredDelimiter === undefined ? lines : lines.with(0, '')
+  // A header whose first column is `#`, for the row number, is not a comment.
+  const body = content.map((line) => line.replace(/^#(?=[,;\t])/, '"#"'))
+  const rows = parseRows(body, declaredDelimiter, kind)
+  const header = findHeader(rows, kind)
+  const firstDataRow = header ? header.rowIndex + 1 : countTitleRows(rows)
+  const column = header?.column ?? findFirstUsedColumn(rows.slice(firstDataRow))
+  // The header appears more than once if several files were concatenated.
+  const repeatedHeader = header && rows[header.rowIndex]!.cells[column]
+  const isLayoutRow = ({ cells }: Row): boolean => cells[column] === repeatedHeader || tableDecoration.test(cells[column] ?? cells[0]!)
+  const dataRows = rows.slice(firstDataRow).filter((row) => !header || !isLayoutRow(row))
+  if (kind.isStrict) {
+    assertNothingIsGuessed(body, rows, dataRows, header, kind)
+  }
+  for (const [index, { line, cells }] of rows.slice(0, firstDataRow).entries()) {
+    const content = kind.isStrict ? '' : ` (${quoteId(cells.filter((cell) => cell !== '').join(', '))})`
+    printError(`Skipping line ${line}${content}, which looks like a ${index === header?.rowIndex ? 'column header' : 'title'}.`)
+  }
+  if (rows.some(({ cells }) => cells.length > 1)) {
+    printError(`Reading the file as a table with ${kind.noun}s in ${column === 0 ? 'the first column' : `column ${column + 1}`}.`)
+  }
+  return dataRows.map(({ line, cells }) => ({ line, location: `line ${line}`, id: cells[column] ?? '' })).filter(({ id }) => id !== '')
+}
+
+/** Matches a line that may have more than an ID: a delimiter, aligned columns, a comment, quotes, or a list marker. */
+const lineWithMarkup = /[,;，；、]|\s[\s|#]|^[|"'`“‘„«[]|^([-*•]|\d+[.)])\s/
+
+/** @throws UnclearListError if a line could be read in two ways, or if a line that may have an ID would be skipped */
+const assertNothingIsGuessed = (
+  lines: readonly string[],
+  rows: readonly Row[],
+  dataRows: readonly Row[],
+  header: Header | undefined,
+  { noun }: IdKind,
+): void => {
+  const quotingHint = `If the whole line is one ${noun}, put it in double quotes.`
+  const commentIndex = lines.findIndex((line) => /^\s*#[^\s#]+\s*$/.test(line))
+  if (commentIndex >= 0) {
+    throw new UnclearListError(`If line ${commentIndex + 1} is a comment, add a space after the #. ${quotingHint}`)
+  }
+  const width = header ? rows[header.rowIndex]!.cells.length : 1
+  const isTitle = ({ cells }: Row): boolean => /\s|列表|名单/.test(cells.join('')) || cells.length < width
+  const skippedRow = rows.slice(0, header?.rowIndex ?? 0).find((row) => !isTitle(row))
+  if (skippedRow) {
+    throw new UnclearListError(
+      `Line ${skippedRow.line} is above what looks like a header. Make "${noun}" the first line, and the only header.`,
+    )
+  }
+  for (const { line, cells } of dataRows) {
+    const id = cells[header?.column ?? 0]
+    if (!id || cells.slice(width).some((cell) => cell !== '')) {
+      throw new UnclearListError(`Line ${line} has no ${noun} or does not fit the header. Correct or remove that line.`)
+    }
+    const isQuoted = lines[line - 1]!.includes(`"${id.replaceAll('"', '""')}"`)
+    if (!isQuoted && lineWithMarkup.test(id)) {
+      throw new UnclearListError(
+        `Line ${line} seems to have more than one ${noun}'s ID. Write one ID per line, or add a header with a column named "${noun}". ${quotingHint}`,
+      )
+    }
+  }
+}
+
+/** Splits the lines into cells if they form a table. Otherwise, each line is one cell. Blank rows and comments are dropped. */
+const parseRows = (lines: readonly string[], declaredDelimiter: string | undefined, kind: IdKind): readonly Row[] => {
+  const text = lines.join('\n')
+  const declaredTable = declaredDelimiter === undefined ? undefined : parseCsv(text, declaredDelimiter)
+  const tables = defaultDelimiters.map((delimiter) => parseCsv(text, delimiter)).filter((rows) => rows !== undefined)
+  const hasHeaderWithColumns = (rows: readonly Row[]): boolean => {
+    const header = findHeader(rows, kind)
+    return header !== undefined && rows[header.rowIndex]!.cells.length > 1
+  }
+  // An ID may contain any punctuation, as in `auth0|7`, and a fragment of one ID could match another.
+  const tableWithoutHeader = kind.isStrict ? undefined : tables.find(hasRegularColumns)
+  const isQuotedList = (rows: readonly Row[]): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.length === 1)
+  const table = declaredTable ?? tables.find(hasHeaderWithColumns) ?? tableWithoutHeader ?? tables.find(isQuotedList)
+  const toRow = (line: string, index: number): Row => ({ line: index + 1, cells: [line.trim()] })
+  return table ?? lines.map(toRow).filter(({ cells: [id] }) => id !== '' && !id!.startsWith('#'))
+}
+
+/** Returns undefined if the text is not valid CSV with this delimiter. */
+const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined => {
+  try {
+    const options = {
+      delimiter,
+      info: true,
+      skip_empty_lines: true,
+      trim: true,
+      comment: '#',
+      comment_no_infix: true,
+      relax_column_count: true,
+    }
+    // Remove the leading `=` from cells such as ="0042". That notation stops spreadsheets from dropping leading zeros.
+    const csv = text.replace(/(?<=^|[,;\t|])=(?="[^"]*")/gm, '')
+    const rows = parse(csv, options) as unknown as { info: { lines: number }; record: string[] }[]
+    return rows
+      .map(({ info, record }) => ({ line: info.lines, cells: record.map((cell) => decodeCsvCell(cell).trim()) }))
+      .filter(({ cells }) => cells.some((cell) => cell !== ''))
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Returns true if the rows below any title rows form a table: at least two rows and two columns, with the same number of cells in every
+ * row.
+ */
+const hasRegularColumns = (rows: readonly Row[]): boolean => {
+  const dataRows = rows.slice(countTitleRows(rows))
+  const width = dataRows[0]?.cells.length ?? 0
+  return dataRows.length >= 2 && width >= 2 && dataRows.every(({ cells }) => cells.length === width)
+}
+
+const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell !== '').length
+
+/**
+ * Finds the header row and the ID column. An unambiguous column name, such as `roomId`, may be in any of the first rows. An ambiguous
+ * name, such as `id`, must be in the first row after any title rows, and must be followed by more rows.
+ */
+const findHeader = (rows: readonly Row[], kind: IdKind): Header | undefined => {
+  const firstRows = rows.slice(0, maxTitleRows)
+  const namedRows = firstRows.filter(({ cells }) => cells.some((name) => kind.header.test(name)))
+  // Prefer a row with several cells. A single cell such as "Room IDs" may be the table's title rather than its header.
+  const namedRow = namedRows.find((row) => countFilledCells(row) > 1) ?? namedRows[0]
+  if (namedRow) {
+    return { rowIndex: rows.indexOf(namedRow), column: findIdColumn(namedRow.cells, kind) }
+  }
+  const rowIndex = countTitleRows(rows)
+  const column = findIdColumn(firstRows[rowIndex]?.cells ?? [], kind)
+  return column < 0 || rowIndex === rows.length - 1 ? undefined : { rowIndex, column }
+}
+
+/** Matches text that looks like a table's title. It looks for typical title words, because IDs may contain spaces too. */
+const titleText = /^(?=.*\s).*(\b(rooms|accounts|users|list|report|export(ed)?|generated|table|sheet)\b|:\s)|列表|导出/i
+
+/** Counts the title rows above a table. A title row has fewer columns than the table, or has a single cell that looks like a title. */
+const countTitleRows = (rows: readonly Row[]): number => {
+  const tableWidth = rows.at(-1)?.cells.length ?? 0
+  const isTitle = (row: Row): boolean =>
+    row.cells.length < tableWidth || (countFilledCells(row) === 1 && titleText.test(row.cells.join('')))
+  const titleCount = rows.findIndex((row) => !isTitle(row))
+  // If every row, or an implausible number of rows, looks like a title, treat them all as data.
+  return titleCount < 0 || titleCount > maxTitleRows ? 0 : titleCount
+}
+
+/** Returns the index of the first non-empty column. A table does not have to start in a spreadsheet's first column. */
+const findFirstUsedColumn = (rows: readonly Row[]): number =>
+  Math.max(0, rows[0]?.cells.findIndex((_, column) => rows.some(({ cells }) => cells[column])) ?? 0)

@@ -1,0 +1,90 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { callProgram } from '../../../test/support/call-program.js'
+import { startReceiver } from '../../../test/support/receiver.js'
+import { buildTestSettings } from '../../../test/support/test-settings.js'
+import { createWorld, type World } from '../../../test/support/world.js'
+import { lockBackup } from '../src/backup/partial-backup.js'
+
+let world: World
+const directory = mkdtempSync(join(tmpdir(), 'room-ledger-maintenance-'))
+beforeAll(async () => {
+  world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' }, {}, 'sqlite')
+})
+afterAll(async () => {
+  await world.close()
+  rmSync(directory, { recursive: true })
+})
+const run = (...args: readonly string[]) =>
+  callProgram(
+    args,
+    { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, PORT: new URL(world.url).port },
+    directory,
+  )
+
+it.each([
+  ['2026-03-01 07:00:00', 'receivedAt', '2026-03-01T10:00:00.000Z', ''],
+  ['2026-02-28T20:00:00', 'time', '2026-03-01T10:00:00.000Z', ''],
+  ['2026-02-28 19:00:00', 'receivedAt', '2026-02-28T19:00:00.000Z', '1 line had an implausible time'],
+  ['2026-03-01T07:00:00Z', 'receivedAt', '2026-03-01T07:00:00.000Z', '1 line had an implausible time'],
+])('dates an imported change with %s in %s at %s', async (time, field, since, warning) => {
+  const RoomId = time.replaceAll(/\W/g, '')
+  const body = {
+    CallbackCommand: 'Live.CallbackAfterChangeOwner',
+    RoomId,
+    EventTime: 1772359200000,
+    OriginalOwner_Account: 'anna',
+    CurrentOwner_Account: 'ben',
+  }
+  writeFileSync(join(directory, 'callbacks'), JSON.stringify({ [field]: time, body }))
+  writeFileSync(join(directory, 'key'), world.secret)
+
+  const { stderr } = await run('import', 'callbacks', '--service', world.url, '--key-file', 'key')
+
+  expect(/Warning: ([^,]*)/.exec(stderr)?.[1] ?? '').toBe(warning)
+  expect((await world.api('get', `/v1/rooms/${RoomId}/owners`)).body.items.at(-1)).toMatchObject({ to: 'ben', since })
+})
+
+it('replaces an interrupted backup, but neither a running nor a complete one', async () => {
+  const backup = join(directory, 'interrupted')
+  mkdirSync(backup)
+  for (const name of ['.gitignore', 'room-ledger.db.part', 'room-ledger.db.part-journal']) {
+    writeFileSync(join(backup, name), '*\n')
+  }
+  {
+    using _lock = lockBackup(backup)
+    expect(await run('backup', backup)).toMatchObject({ code: 1, stderr: expect.stringContaining('Another backup') })
+  }
+
+  expect(await run('backup', backup)).toMatchObject({ code: 0 })
+  expect(await run('backup', backup)).toMatchObject({ code: 1 })
+  expect(readdirSync(backup).filter((name) => name.startsWith('room-ledger'))).toEqual(['room-ledger.db'])
+})
+
+it('names a webhook that outlives its key, and the subscribers that a restore affects', async () => {
+  const receiver = await startReceiver()
+  onTestFinished(() => receiver.close())
+  const { stdout: secret } = await run('keys', 'add', 'partner', '--scopes', 'events:read')
+  await world.restart()
+  const created = await world.anonymous
+    .put('/v1/webhooks/crm')
+    .auth(secret.trim(), { type: 'bearer' })
+    .send({ url: receiver.url, from: 'now' })
+  expect(created.body.keyRemoved).toBe(false)
+  await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' })
+  await run('backup', 'backup')
+  await world.api('delete', '/v1/webhooks/crm').expect(204)
+  await world.api('put', '/v1/consumers/later').send({ from: 'start' })
+
+  expect((await run('keys', 'remove', 'partner')).stdout).toContain('keep receiving events')
+  await world.restart({}, async () => {
+    const { stdout } = await run('restore', 'backup', '--move-to', 'old')
+    expect(stdout).toMatch(/webhook crm .* was deleted after the backup/)
+    expect(stdout).toMatch(/Create them again.*\n {2}consumer later\n.*reload their data:\n {2}webhook crm\n {2}consumer warehouse/)
+  })
+
+  expect((await world.api('get', '/v1/webhooks/crm')).body.keyRemoved).toBe(true)
+  expect((await run('doctor')).stdout).toMatch(/^note +webhooks +crm .* partner/m)
+})
