@@ -201,7 +201,7 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
     await page.setViewportSize({ width: 1440, height: 4000 })
     await readTable('owner', 'By owner')
     await readTable('day', 'Open time per day')
-    await page.getByLabel('Group by').selectOption('Room')
+    await page.getByRole('tab', { name: 'By room' }).click()
     await readTable('room', 'By room')
   })
   afterAll(() => rm(directory, { recursive: true, force: true }))

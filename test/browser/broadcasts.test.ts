@@ -84,7 +84,7 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
 
     it('keeps the owner filter in the URL and shows the same totals on the account page', async () => {
       await page.getByLabel('Owner', { exact: true }).fill('maya')
-      await page.getByLabel('Group by').selectOption('Room')
+      await page.getByRole('tab', { name: 'By room' }).click()
       const roomTable = page.getByRole('table', { name: 'By room' })
       await eventually(
         () => readRows(roomTable),
@@ -104,9 +104,11 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
         .getAttribute('href')
       expect((await setup.world.api('get', csvPath!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
       await page.goto(`${setup.world.url}/accounts/maya`)
+      await page.getByRole('tab', { name: 'By room' }).click()
       const accountTable = page.getByRole('table', { name: 'Last 30 days' })
       await accountTable.getByText('Total').waitFor()
       expect(await readRows(accountTable)).toEqual(totals)
+      await page.keyboard.press('ArrowLeft')
       const getDateDaysAgo = (days: number) => new Date(Date.now() - days * 24 * hourMs).toISOString().slice(0, 10)
       await page.getByLabel('From', { exact: true }).fill(getDateDaysAgo(5))
       await page.getByLabel('To', { exact: true }).fill(getDateDaysAgo(2))
@@ -134,6 +136,21 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
       await page.getByRole('heading', { name: 'Week of 10 Feb 2025' }).waitFor()
     })
 
+    it('steps through quarters, and turns the selected period into a custom range', async () => {
+      await page.goto(`${setup.world.url}/broadcasts?period=quarter&date=2025-02-12`)
+      await page.getByRole('region', { name: 'Q1 2025' }).getByText('1 Jan 2025 – 31 Mar 2025').waitFor()
+      await page.getByRole('button', { name: 'Previous', exact: true }).click()
+      await page.getByRole('region', { name: 'Q4 2024' }).waitFor()
+      await page.getByLabel('Period').selectOption('Custom range')
+      await page.getByLabel('To', { exact: true }).fill('2024-11-15')
+      await page.getByRole('heading', { name: '1 Oct 2024 – 15 Nov 2024' }).waitFor()
+      expect(new URL(page.url()).search).toBe('?from=2024-10-01&to=2024-11-15')
+
+      await page.getByLabel('Period').selectOption('Last quarter')
+      const quarter = new Date().getUTCFullYear() * 4 + Math.floor(new Date().getUTCMonth() / 3) - 1
+      await page.getByRole('region', { name: `Q${(quarter % 4) + 1} ${Math.floor(quarter / 4)}` }).waitFor()
+    })
+
     it('accepts dates in the formats that the console displays, and shows an error for an invalid date', async () => {
       await page.goto(`${setup.world.url}/accounts/maya`)
       const [from, to] = [page.getByLabel('From', { exact: true }), page.getByLabel('To', { exact: true })]
@@ -152,7 +169,7 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
       await from.blur()
       await page.getByRole('alert').getByText('Enter a date such as').waitFor()
       expect(new URL(page.url()).searchParams.get('from')).toBe('2025-02-12')
-      await page.getByRole('button', { name: 'Last 7 days' }).click()
+      await page.getByRole('combobox', { name: 'Period' }).selectOption('Last 7 days')
       await page.getByRole('alert').waitFor({ state: 'detached' })
     })
 

@@ -36,7 +36,7 @@ withRequiredPrograms(['chromium'], 'a room with a long history', () => {
     }
 
     it('groups earlier owners into one timeline lane and initially lists only the most recent owners', async () => {
-      await page.getByRole('button', { name: `Show all ${entryCount.toLocaleString('en')}` }).waitFor()
+      await page.getByText(`1–10 of ${entryCount}`).waitFor()
       expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBe(7)
       await table('Owner trail')
         .getByRole('link', { name: `owner-${entryCount - 1}` })
@@ -58,7 +58,7 @@ withRequiredPrograms(['chromium'], 'a room with a long history', () => {
 
     it('defers a new event while the list is scrolled down, and shows it when the user scrolls back to the top', async () => {
       await setup.world.callback(buildLoadCallback(1, entryCount, startedAt).body).expect(200)
-      await page.getByRole('button', { name: `Show all ${(entryCount + 1).toLocaleString('en')}` }).waitFor()
+      await page.getByText(`1–10 of ${entryCount + 1}`).waitFor()
       expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entryCount + 1))
       await page.keyboard.press('Home')
       await table('History').getByText(`owner-${entryCount}`).first().waitFor()

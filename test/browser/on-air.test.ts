@@ -51,7 +51,7 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
       await open('/rooms/show')
       await expect.poll(() => getLanes().allTextContents()).toEqual(['anna10 min'])
 
-      await page.getByLabel('Broadcast', { exact: true }).selectOption('Broadcast 1')
+      await page.getByLabel('Broadcast', { exact: true }).selectOption('1')
       await expect.poll(() => getLanes().allTextContents()).toEqual(['anna1 h 0 min', 'ben18 min'])
       expect(await getLanes().evaluateAll((lanes) => lanes.map((lane) => lane.querySelectorAll('.unsure').length))).toEqual([0, 1])
       await page.getByRole('region', { name: 'On air' }).getByText('Show as table').click()
@@ -110,6 +110,8 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
       await open('/accounts/carl')
       await page.getByText('Open time45 min').waitFor()
       await page.getByRole('table', { name: 'Rooms owned in this period' }).waitFor()
+      expect(await page.getByText('Time on air').count()).toBe(0)
+      await page.getByRole('tab', { name: 'By room' }).click()
       await page.getByRole('table', { name: 'Last 30 days' }).waitFor()
       expect(await page.getByText('Time on air').count()).toBe(0)
 

@@ -8,7 +8,16 @@ interface Extras {
   /** A co-host's account, and the times at which the co-host joined and left. Times are minutes since the start of the broadcast. */
   readonly coHost?: readonly [account: string, from: number, to: number]
   /** The host left early, and the vendor closed the empty room after its idle period. */
-  readonly hostLeftEarly?: true
+  readonly hostLeftEarly?: boolean
+}
+
+export interface DemoBroadcast extends Extras {
+  readonly roomId: string
+  readonly roomName: string
+  /** Unix milliseconds */
+  readonly start: number
+  readonly owners: Owners
+  readonly totals: Totals
 }
 
 const roomNames = { 'maya-live': 'Maya live', 'open-stage': 'Open stage', 'night-radio': 'Night radio' } as const
@@ -33,7 +42,7 @@ const idleMinutes = 30
 const dayMs = 24 * 60 * minuteMs
 
 /**
- * Builds the callbacks that the vendor would have sent for the demo broadcasts of the past two weeks.
+ * Builds the callbacks that the vendor would have sent for the broadcasts that the manual's examples use.
  * @param now Unix milliseconds
  * @returns lines for `POST /v1/callbacks/import`
  */
@@ -41,16 +50,20 @@ export const createDemoCallbacks = (now: number): readonly string[] =>
   broadcasts.flatMap(([roomId, daysAgo, startTime, owners, totals, extras = {}]) => {
     const midnight = now - (now % dayMs) - daysAgo * dayMs
     const start = midnight + Date.parse(`1970-01-01T${startTime}Z`)
-    return listCallbacks(roomId, owners, totals, extras).map(([minute, body]) => {
-      const time = start + minute * minuteMs
-      return JSON.stringify({ body: { ...body, EventTime: time }, receivedAt: new Date(time + 200).toISOString(), optPlatform: 'iOS' })
-    })
+    return toImportLines({ roomId, roomName: roomNames[roomId], start, owners, totals, ...extras })
+  })
+
+/** Returns the callbacks of a broadcast as lines for `POST /v1/callbacks/import`. */
+export const toImportLines = (broadcast: DemoBroadcast): readonly string[] =>
+  listCallbacks(broadcast).map(([minute, body]) => {
+    const time = broadcast.start + minute * minuteMs
+    return JSON.stringify({ body: { ...body, EventTime: time }, receivedAt: new Date(time + 200).toISOString(), optPlatform: 'iOS' })
   })
 
 /** A callback body without a timestamp, paired with its send time in minutes since the start of the broadcast. */
 type TimedCallback = readonly [minute: number, body: object]
 
-const listCallbacks = (RoomId: keyof typeof roomNames, owners: Owners, totals: Totals, extras: Extras): readonly TimedCallback[] => {
+const listCallbacks = ({ roomId: RoomId, roomName, owners, totals, ...extras }: DemoBroadcast): readonly TimedCallback[] => {
   const callbacks: TimedCallback[] = []
   const addRoomCallback = (minute: number, command: string, Operator_Account: string, fields: object): void => {
     callbacks.push([minute, { CallbackCommand: `Live.CallbackAfter${command}`, Operator_Account, ...fields }])
@@ -61,7 +74,7 @@ const listCallbacks = (RoomId: keyof typeof roomNames, owners: Owners, totals: T
 
   let owner = Object.keys(owners)[0]!
   let minute = 0
-  addRoomCallback(0, 'CreateRoom', owner, { RoomInfo: { RoomId, RoomName: roomNames[RoomId], RoomType: 'Live', Owner_Account: owner } })
+  addRoomCallback(0, 'CreateRoom', owner, { RoomInfo: { RoomId, RoomName: roomName, RoomType: 'Live', Owner_Account: owner } })
   for (const [nextOwner, minutes] of Object.entries(owners)) {
     if (nextOwner !== owner) {
       addRoomCallback(minute, 'ChangeOwner', owner, { RoomId, OriginalOwner_Account: owner, CurrentOwner_Account: nextOwner })

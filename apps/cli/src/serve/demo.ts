@@ -1,5 +1,9 @@
 import { sendJsonRequest } from '../service-client.js'
 import { createDemoCallbacks } from './demo-broadcasts.js'
+import { createDemoMonth } from './demo-month.js'
+
+/** The most lines that one import request accepts. */
+const importBatchSize = 500
 
 const exampleRoomId = 'morning-show'
 const rooms = [
@@ -10,7 +14,7 @@ const rooms = [
 ]
 
 /**
- * Seeds a new sandbox with a few rooms and some activity, and imports two weeks of past broadcasts. Does nothing if the ledger already has
+ * Seeds a new sandbox with a few rooms and some activity, and imports a month of past broadcasts. Does nothing if the ledger already has
  * rooms, or if no API key is available.
  * @returns the ID of a room to use in examples
  */
@@ -41,6 +45,10 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   }
   await simulateClient({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
   // Use the import endpoint instead of the callback endpoint, so that these past callbacks are not counted as late deliveries.
-  await sendAndDrain(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: createDemoCallbacks(Date.now()) })
+  const now = Date.now()
+  const lines = [...createDemoCallbacks(now), ...createDemoMonth(now)]
+  for (let start = 0; start < lines.length; start += importBatchSize) {
+    await sendAndDrain(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: lines.slice(start, start + importBatchSize) })
+  }
   return exampleRoomId
 }

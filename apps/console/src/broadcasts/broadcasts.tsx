@@ -62,7 +62,16 @@ export const BroadcastsPage = () => {
 }
 
 const zeroStatistics = { broadcasts: 0, seconds: 0, viewers: 0, giftsSent: 0, giftCoins: 0, giftSenders: 0, likes: 0 } as const
-const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0, withIdleTime: 0, onAirSeconds: 0, withoutOnAir: 0 } as const
+const emptyTotals = {
+  ...zeroStatistics,
+  stillOpen: 0,
+  withOnAirWarnings: 0,
+  withoutStatistics: 0,
+  uncertain: 0,
+  withIdleTime: 0,
+  onAirSeconds: 0,
+  withoutOnAir: 0,
+} as const
 
 /** Shows the period's key figures and how long rooms were open each day. The daily values appear as both a chart and a table. */
 const PeriodSummary = ({ period, selection }: { readonly period: Period; readonly selection: BroadcastFilter }) => {

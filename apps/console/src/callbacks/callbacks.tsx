@@ -46,12 +46,16 @@ export const CallbacksPage = () => {
 }
 
 /** Warns that rooms changed without the vendor sending a callback, and links to the affected rooms. */
-const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt } }: { readonly changes: Report['unreportedChanges'] }) => {
+const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt, isOutage } }: { readonly changes: Report['unreportedChanges'] }) => {
   const { callbacks, health, layout } = useUiStrings()
   const { data } = api.useQuery('get', '/v1/callbacks/missing', {}, { staleTime: Infinity })
   return (
-    <Notice role="alert" title={layout.healthStates.callbacksMissing}>
-      {health.unreported(lastHour)} {callbacks.missingDetail} <Time at={lastFoundAt} />
+    <Notice
+      role="alert"
+      tone={isOutage ? 'bad' : 'warn'}
+      title={isOutage ? layout.healthStates.callbacksMissing : callbacks.isolatedLoss(lastHour)}
+    >
+      {health.unreported(lastHour)} {isOutage ? callbacks.missingDetail : callbacks.isolatedLossDetail} <Time at={lastFoundAt} />
       <span className="line row">
         {[...new Set(data?.items.map(({ roomId }) => roomId))].map((roomId) => (
           <RoomLink key={roomId} roomId={roomId} />
@@ -82,20 +86,21 @@ const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) 
     },
     {
       title: texts.result,
-      className: 'corner',
+      className: 'narrow corner',
       cell: ({ result }) => <Badge tone={resultTones[result]}>{callbackResultLabel(texts.resultNames, result)}</Badge>,
     },
     { title: texts.delay, className: 'number inline', cell: ({ delayMs }) => (delayMs === null ? '–' : texts.seconds(delayMs / 1000)) },
-    { title: texts.sender, className: 'secondary', cell: ({ sender }) => sender },
+    { title: texts.sender, className: 'narrow secondary', cell: ({ sender }) => sender },
     { title: history.time, className: 'recent self-evident', cell: ({ at }) => <Time at={at} isRelative /> },
   ]
   return (
     <Section title={texts.recent(arrivals.length)}>
       {/* The key is the position, because several callbacks can arrive within the same millisecond. */}
       <Table
-        label={texts.lastReceived}
+        label={texts.recent(arrivals.length)}
         columns={columns}
         rows={arrivals}
+        pageSize={10}
         keyOf={(arrival) => `${arrivals.length - arrivals.indexOf(arrival)}`}
       />
     </Section>
@@ -133,7 +138,14 @@ const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
   ]
   return (
     <Section title={texts.rejections}>
-      <Table label={texts.rejections} columns={columns} rows={refusals} keyOf={JSON.stringify} emptyText={texts.noRejections} />
+      <Table
+        label={texts.rejections}
+        columns={columns}
+        rows={refusals}
+        pageSize={10}
+        keyOf={JSON.stringify}
+        emptyText={texts.noRejections}
+      />
     </Section>
   )
 }
@@ -168,6 +180,7 @@ const Quarantine = () => {
         label={texts.quarantine}
         columns={columns}
         query={query}
+        pageSize={10}
         keyOf={({ eventId }) => eventId}
         emptyText={texts.noQuarantine}
       />

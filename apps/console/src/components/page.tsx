@@ -80,11 +80,12 @@ export const Button = ({ label, icon: Icon, kind = 'second', ...props }: ButtonP
 
 interface DownloadLinkProps extends Pick<ButtonProps, 'label' | 'kind' | 'title'> {
   readonly href: string
-  readonly fileName: string
+  /** By default, the service names the file. */
+  readonly fileName?: string
 }
 
 /** A link that downloads a file and looks like a button. */
-export const DownloadLink = ({ label, title, href, fileName, kind = 'second' }: DownloadLinkProps) => (
+export const DownloadLink = ({ label, title, href, fileName = '', kind = 'second' }: DownloadLinkProps) => (
   <a className={`button ${kind}`} href={href} title={title} download={fileName}>
     <Download />
     {label}

@@ -65,7 +65,7 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
  * - `period=7d` selects the last 7 days.
  * - Otherwise, the period is the last 30 days.
  */
-export const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
+const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
   const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
   const unit = period.replace(/^last-/, '')
   const span = spans.get(unit)

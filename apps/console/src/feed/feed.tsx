@@ -49,7 +49,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
   const frozenIds = new Set(frozenEvents?.map(({ id }) => id))
   const columns: readonly TableColumn<FeedEvent>[] = [
     { title: history.event, cell: (event) => <EventCell event={event} /> },
-    { title: rooms.room, className: 'narrow self-evident', cell: ({ subject }) => <RoomLink roomId={subject} /> },
+    { title: rooms.room, className: 'account self-evident', cell: ({ subject }) => <RoomLink roomId={subject} /> },
     { title: texts.recorded, className: 'when self-evident', cell: ({ recordedtime }) => <Time at={recordedtime} /> },
   ]
   return (
@@ -73,7 +73,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
             columns={columns}
             rows={frozenEvents ?? events}
             keyOf={({ id }) => id}
-            rowHeight={42}
+            pageSize={20}
             emptyText={texts.waiting}
             emptyIcon={Rss}
             hasExternalSearch

@@ -64,7 +64,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
     ),
     !(vendor.reachable && vendor.breaker === 'closed') && { text: texts.vendor(vendor.lastFailure?.cause) },
     drift === 'held' && { text: texts.drift },
-    callbacks.unreportedChanges.callbacksMissing && { text: texts.callbacks, to: '/callbacks' },
+    callbacks.unreportedChanges.isOutage && { text: texts.callbacks, to: '/callbacks' },
     ...deliveries.notTaken.map(({ name, since: at }) => ({
       text: texts.webhook(name, at && formatShortTime(at)),
       to: '/webhooks' as const,
@@ -152,6 +152,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
         <DescriptionItem
           name={layout.callbacks}
           value={withTime(callbacks.lastReceived ? callbackTexts.lastReceived : texts.noneYet, callbacks.lastReceived?.at)}
+          note={callbacks.unreportedChanges.lastHour > 0 ? callbackTexts.isolatedLoss(callbacks.unreportedChanges.lastHour) : undefined}
         />
         <DescriptionItem
           name={texts.version}
@@ -242,6 +243,19 @@ export const ProductionChecklistPage = () => {
           </Section>
         )}
       </QueryResult>
+      <Section title={texts.manualTitle} description={texts.manualDetail}>
+        <ul className="items checklist">
+          {Object.values(texts.manualChecks).map(({ title, detail }) => (
+            <li key={title}>
+              <Badge>{texts.manual}</Badge>
+              <p>
+                <strong>{title}</strong>
+                <span className="line quiet">{detail}</span>
+              </p>
+            </li>
+          ))}
+        </ul>
+      </Section>
     </Page>
   )
 }

@@ -68,7 +68,7 @@ const PendingOperations = () => {
   }
   return (
     <Section title={texts.pending} description={texts.pendingDetail} isCard>
-      <OperationsTable operations={data.items.toReversed()} withRoom />
+      <OperationsTable operations={data.items.toReversed()} withRoom pageSize={5} />
     </Section>
   )
 }
@@ -82,7 +82,13 @@ export const RoomOperations = ({ roomId }: { readonly roomId: string }) => {
     <Section title={layout.operations}>
       <QueryResult query={query}>
         {(data) => (
-          <OperationsTable operations={flattenPages(data)} emptyText={texts.emptyForRoom} onEnd={loadMore} hasMore={query.hasNextPage} />
+          <OperationsTable
+            operations={flattenPages(data)}
+            pageSize={5}
+            emptyText={texts.emptyForRoom}
+            onEnd={loadMore}
+            hasMore={query.hasNextPage}
+          />
         )}
       </QueryResult>
     </Section>
@@ -98,6 +104,7 @@ interface OperationsTableProps {
   readonly emptyText?: string
   readonly emptyIcon?: LucideIcon
   readonly hasMore?: boolean
+  readonly pageSize?: number
   readonly onEnd?: () => void
 }
 

@@ -40,7 +40,7 @@ const callbackTones = { arriving: 'good', quiet: 'quiet', missing: 'bad', none: 
 
 /** Classifies recent callback activity. A quiet period is not a problem, because the vendor sends callbacks only when rooms change. */
 const getCallbackState = ({ unreportedChanges, recent, minutes }: Schemas['CallbackReport']): keyof typeof callbackTones => {
-  if (unreportedChanges.callbacksMissing) {
+  if (unreportedChanges.isOutage) {
     return 'missing'
   }
   if (recent.length === 0) {
@@ -57,6 +57,9 @@ export const CallbacksStat = () => {
   const detail = lastArrival ? (
     <>
       {callbacks.lastReceived} <Time at={lastArrival.at} isRelative />
+      {state !== 'missing' && data.unreportedChanges.lastHour > 0 && (
+        <span className="line unsure">{callbacks.isolatedLoss(data.unreportedChanges.lastHour)}</span>
+      )}
     </>
   ) : (
     data && texts.checkSetup

@@ -80,6 +80,12 @@ export const useTimeFormat = ({ precise = false } = {}): ((at: string) => string
   return (at) => format.format(new Date(at)) + formatZoneSuffix(at, zone)
 }
 
+/** Returns a function that formats a timestamp to the minute, without a zone suffix. */
+export const useMinuteFormat = (): ((at: string) => string) => {
+  const format = useFormat({ year: 'numeric', ...dateOptions, ...timeOptions })
+  return (at) => format.format(new Date(at))
+}
+
 /** Returns a function that formats a timestamp in short form. The date is omitted if it is today. */
 export const useShortTimeFormat = (): ((at: string) => string) => {
   const { zone } = usePreferences()

@@ -78,7 +78,7 @@ const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps)
     ({ entries }: Group) => toSearchText([entries, entries.map(({ type }) => eventTypes[type as keyof typeof eventTypes])]),
     [eventTypes],
   )
-  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={85} getSearchText={wordsOf} />
+  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={56} getSearchText={wordsOf} />
 }
 
 const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredOwners'> & { readonly group: Group }) => {
@@ -141,7 +141,7 @@ const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
 const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => {
   const [isOpen, setOpen] = useState(false)
   return (
-    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+    <details className="row-details" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>{useUiStrings().history.eventCount(entries.length)}</summary>
       {isOpen && entries.map((entry) => <HistoryEntryDetails key={entry.eventId} entry={entry} />)}
     </details>

@@ -149,5 +149,5 @@ const OnAirTable = ({ periods }: { readonly periods: readonly OnAirPeriod[] }) =
     { title: texts.endedBy, cell: ({ endedBy }) => endedBy && texts.endings[endedBy] },
     { title: texts.seat, className: 'number', cell: ({ seat }) => seat },
   ]
-  return <Table label={texts.title} columns={columns} rows={periods} keyOf={keyOf} />
+  return <Table label={texts.title} columns={columns} rows={periods} pageSize={20} keyOf={keyOf} />
 }

@@ -1,14 +1,12 @@
-import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
-import { useFilters } from '../components/filters.js'
-import { Select } from '../components/form.js'
-import { Button, Notice, QueryResult, Section } from '../components/page.js'
+import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { useIsPrinting } from '../components/use-is-printing.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, usePointInTimeParams, useSelectedLife, ActorLabel, type RoomSectionProps } from './shared.js'
+import { BroadcastPicker } from './broadcast-picker.js'
+import { EvidenceLinks } from './evidence-links.js'
 import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
@@ -22,47 +20,46 @@ export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   return query
 }
 
-/** Returns the owners of one broadcast. If `at` is given, accounts that became the owner after that time are excluded. */
+/** Returns the owners of one broadcast or of all. If `at` is given, accounts that became the owner after that time are excluded. */
 export const selectBroadcastOwners = (
   data: Parameters<typeof flattenPages<Owner>>[0],
-  life: number,
+  life: number | 'all',
   at: string | undefined,
 ): readonly Owner[] =>
-  flattenPages(data).filter((owner) => owner.life === life && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at))
+  flattenPages(data).filter(
+    (owner) => (life === 'all' || owner.life === life) && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at),
+  )
 
 /** Shows who owned the room and when, including the periods in which the owner is unknown. */
 export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionProps & { readonly life: number }) => {
   const texts = useUiStrings().trail
-  const [search, setFilters] = useFilters()
   const { at } = usePointInTimeParams()
   const life = useSelectedLife(latestLife)
   const query = useOwnerTrail({ roomId, position })
-  const broadcastOptions = Object.fromEntries(
-    Array.from({ length: latestLife }, (_, index) => [index + 1, texts.broadcastNumber(index + 1)]),
-  )
+  const allOwners = query.data ? flattenPages(query.data) : []
+  // A report without a time covers every broadcast.
+  const lastChange = allOwners.findLast((owner) => owner.life === life)
+  const changeTime = lastChange?.since ?? lastChange?.sinceWithin?.by
+  const reportTime = at && life === latestLife ? at : changeTime
   return (
     <Section
       title={texts.title}
       actions={
-        latestLife > 1 && (
-          <Select
-            aria-label={texts.broadcast}
-            value={life}
-            options={broadcastOptions}
-            onChange={({ target }) => setFilters({ ...search, life: target.value })}
-          />
-        )
+        <>
+          <EvidenceLinks roomId={roomId} at={reportTime} />
+          {latestLife > 1 && <BroadcastPicker owners={allOwners} latestLife={latestLife} />}
+        </>
       }
     >
       <QueryResult query={query}>
         {(data) => {
           const owners = selectBroadcastOwners(data, life, at)
           const events = new Set(owners.map(({ eventId }) => eventId))
-          const gaps = data.pages[0]!.gaps.filter((gap) => gap.life === life && events.has(gap.eventId))
+          const gaps = data.pages[0]!.gaps.filter((gap) => events.has(gap.eventId))
           return (
             <>
               {gaps.length > 0 && <Notice tone="warn" title={texts.gaps(gaps.length)} />}
-              <OwnerTimeline owners={owners} fetchedAt={query.dataUpdatedAt} />
+              {life !== 'all' && <OwnerTimeline owners={owners} fetchedAt={query.dataUpdatedAt} />}
               <OwnersTable owners={owners.toReversed()} />
             </>
           )
@@ -72,15 +69,9 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   )
 }
 
-/** The number of rows shown initially, so that a long list of owners does not push the event history far down the page. */
-const initialRowCount = 20
-
 /** A table of owners. Each row shows the ownership period, who made the change, and the event that reported it. */
 export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) => {
   const { rooms, trail: texts, sources, fields } = useUiStrings()
-  const [isExpanded, setExpanded] = useState(false)
-  const isPrinting = useIsPrinting()
-  const isTruncated = owners.length > initialRowCount && !isExpanded && !isPrinting
   // One event can produce two rows: an inferred owner, followed by the owner that the event reports. If that event also reveals a gap, show
   // the gap on the inferred owner's row, because the unreported change happened before that owner took over.
   const getEventIds = (link: Owner['link']) => new Set(owners.filter((owner) => owner.link === link).map(({ eventId }) => eventId))
@@ -88,7 +79,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
   const followsGap = ({ link, eventId }: Owner): boolean =>
     link === 'inferred' ? gapEventIds.has(eventId) : link === 'gap' && !inferredEventIds.has(eventId)
   const columns: readonly TableColumn<Owner>[] = [
-    { title: fields.owner, cell: ({ to }) => <AccountWithAvatar account={to} /> },
+    { title: fields.owner, className: 'account', cell: ({ to }) => <AccountWithAvatar account={to} /> },
     { title: texts.start, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
     {
       title: texts.end,
@@ -123,11 +114,13 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
       },
     },
   ]
-  const rows = isTruncated ? owners.slice(0, initialRowCount) : owners
   return (
-    <>
-      <Table label={texts.title} columns={columns} rows={rows} keyOf={({ eventId, to, link }) => `${eventId} ${to} ${link}`} />
-      {isTruncated && <Button kind="plain" label={texts.showAll(owners.length)} onClick={() => setExpanded(true)} />}
-    </>
+    <Table
+      label={texts.title}
+      columns={columns}
+      rows={owners}
+      pageSize={10}
+      keyOf={({ eventId, to, link }) => `${eventId} ${to} ${link}`}
+    />
   )
 }

@@ -81,7 +81,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
     current && <TimeOrRange at={current.since} within={current.sinceWithin} isRelative={isNow} />
   )
   return (
-    <div className="lead">
+    <div className="lead owner">
       {accounts.length === 1 && !ownerUncertainty && <Avatar account={accounts[0]!} />}
       <div>
         <p className="result">{texts.ownerSentence(when, links, isDestroyed)}</p>

@@ -64,7 +64,7 @@ export const RoomPage = () => {
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
           {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}
-          {hasState && !asOf.knownAt && (
+          {hasState && !asOf.knownAt && life !== 'all' && (
             <OnAirSection
               key={roomId}
               roomId={roomId}
@@ -73,10 +73,11 @@ export const RoomPage = () => {
               isLive={data.status === 'active' && life === data.life}
             />
           )}
-          {hasState && <RoomHistory roomId={roomId} position={data.position} />}
         </>
       )}
       <RoomOperations roomId={roomId} />
+      {/* The history grows as the user scrolls, so it comes last. */}
+      {data && hasState && <RoomHistory roomId={roomId} position={data.position} />}
     </Page>
   )
 }

@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
-import { AccountLink } from '../components/inline.js'
+import { AccountLink, Id } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
 import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
@@ -51,7 +51,9 @@ export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLab
           {attribution === 'ambiguous' && ` ${texts.ambiguous}`}
         </span>
       ) : actor.kind === 'account' ? (
-        <AccountLink account={actor.id} />
+        <Id value={actor.id}>
+          <AccountLink account={actor.id} />
+        </Id>
       ) : (
         <span className="line">{actor.kind === 'system' ? texts.system : texts.apiClient(actor.id)}</span>
       )}
@@ -74,10 +76,13 @@ export const usePointInTimeParams = (): PointInTimeParams => {
   return { ...(at && { at }), ...(knownAt && { knownAt }) }
 }
 
-/** Returns the broadcast number from the URL, or `latestLife` if the URL does not select a broadcast. */
-export const useSelectedLife = (latestLife: number): number => {
+/** Returns the broadcast number from the URL, or `latestLife` if the URL does not select one of the room's broadcasts. */
+export const useSelectedLife = (latestLife: number): number | 'all' => {
   const [{ life }] = useFilters()
-  return Number(life ?? latestLife)
+  if (life === 'all') {
+    return life
+  }
+  return /^[1-9]\d*$/.test(life ?? '') ? Math.min(Number(life), latestLife) : latestLife
 }
 
 /** Props shared by the sections of the room page. */

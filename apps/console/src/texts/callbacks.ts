@@ -13,6 +13,14 @@ export const callbacksPageTexts = {
       'Check the callback URL, callback types, and token in the vendor’s settings. Last detected:',
       '请检查服务商处的回调 URL、已开启的回调和令牌。最近一次发现：',
     ],
+    isolatedLoss: (count: number) => [
+      `${pluralize(count, 'callback', 'callbacks')} missing in the last hour`,
+      `最近一小时缺少 ${formatNumber(count)} 个回调`,
+    ],
+    isolatedLossDetail: [
+      'Other callbacks are arriving, and the ledger has recorded what the checks found. Last detected:',
+      '其他回调正常到达，核对时发现的变化也已记录。最近一次发现：',
+    ],
     callbackUrl: ['Callback URL', '回调 URL'],
     lastReceived: ['Last received', '最近收到'],
     recent: (count: number) => [`Recent callbacks (${formatNumber(count)})`, `最近的回调（${formatNumber(count)} 个）`],

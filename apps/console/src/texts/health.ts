@@ -101,11 +101,30 @@ export const healthTexts = {
     title: ['Production checklist', '生产环境检查清单'],
     back: ['Back to Health', '返回运行状况'],
     remaining: (count: number) => [
-      count === 0 ? 'All checks passed' : `${pluralize(count, 'step', 'steps')} remaining`,
-      count === 0 ? '所有检查均已通过' : `${formatNumber(count)} 项待办`,
+      count === 0 ? 'All automatic checks passed' : `${pluralize(count, 'step', 'steps')} remaining`,
+      count === 0 ? '所有自动检查均已通过' : `${formatNumber(count)} 项待办`,
     ],
     done: ['Done', '完成'],
     todo: ['To do', '待办'],
+    manual: ['Check', '自查'],
+    manualTitle: ['Check these yourself', '请自行确认'],
+    manualDetail: ['The service cannot tell whether these steps are done.', '服务无法判断这些步骤是否已完成。'],
+    manualChecks: {
+      backups: {
+        title: ['Schedule ledger backups', '定期备份账本'],
+        detail: [
+          'The vendor keeps no history. With SQLite, run “room-ledger backup” daily and copy the result to another machine. With EventStoreDB, back up the server and the signing key. Rehearse a restore.',
+          '服务商不保存历史。使用 SQLite 时，请每天运行“room-ledger backup”，并把结果复制到另一台机器。使用 EventStoreDB 时，请备份服务器和签名密钥。请演练一次恢复。',
+        ],
+      },
+      onAir: {
+        title: ['Decide whether to record time on air', '决定是否记录在麦时长'],
+        detail: [
+          'If you pay hosts by time on air, set LIVE_RECORD_ON_AIR=true before you launch. Earlier time cannot be recovered.',
+          '如果按在麦时长结算，请在上线前设置 LIVE_RECORD_ON_AIR=true。此前的时长无法补录。',
+        ],
+      },
+    },
     checks: {
       'real-vendor': ['Connect to the real vendor', '连接真实的服务商'],
       'api-keys': ['Give each client its own API key', '为每个客户端分配单独的 API 密钥'],

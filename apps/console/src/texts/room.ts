@@ -33,6 +33,7 @@ export const roomTexts = {
       unchanged: ['The ledger matches the vendor.', '服务商的内容与账本一致。'],
     },
     pointInTime: ['Point-in-time view', '按时间点查看'],
+    exportEvidence: ['Export evidence', '导出证据'],
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],
@@ -43,7 +44,7 @@ export const roomTexts = {
     pastView: ['You are viewing this room at an earlier time', '您正在查看此房间过去的状态'],
     pastViewDetail: [
       'Commands and the list of operations still apply to the room as it is now.',
-      '上方的按钮和操作列表仍针对房间的当前状态。',
+      '命令按钮和操作列表仍针对房间的当前状态。',
     ],
     now: ['Now', '现在'],
     show: ['Show', '显示'],
@@ -91,7 +92,8 @@ export const roomTexts = {
     timeline: ['Owners over time', '各时段的房主'],
     unknownOwner: (owners: readonly string[]) => [`Unknown: ${owners.join(', ')}, or someone else`, `未知：${owners.join('、')} 或其他人`],
     earlierOwners: (count: number) => [pluralize(count, 'earlier owner', 'earlier owners'), `之前的 ${formatNumber(count)} 位房主`],
-    showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
+    allBroadcasts: ['All broadcasts', '全部场次'],
+    handovers: (count: number) => [pluralize(count, 'handover', 'handovers'), `${formatNumber(count)} 次转让`],
     gaps: (count: number) => [
       `The owner trail has ${pluralize(count, 'gap', 'gaps')}. The vendor did not report every owner change.`,
       `${formatNumber(count)} 处缺口：服务商没有上报全部房主变更。`,

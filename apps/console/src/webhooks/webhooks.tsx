@@ -54,6 +54,7 @@ export const WebhooksPage = () => {
             label={layout.webhooks}
             columns={columns}
             rows={items}
+            pageSize={20}
             keyOf={({ name }) => name}
             emptyText={texts.empty}
             emptyIcon={WebhookIcon}

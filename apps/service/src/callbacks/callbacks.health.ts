@@ -26,10 +26,10 @@ export class CallbacksHealthCheck implements HealthCheck {
     const { live, publicUrl } = this.settings
     const response = await this.readVendorConfig()
     const [misconfiguration] = response.outcome === 'ok' ? findCallbackConfigProblems(response.config, { ...live, publicUrl }) : []
-    const { lastHour, callbacksMissing } = this.missingCallbacks.summarize()
+    const { lastHour, callbacksMissing, isOutage } = this.missingCallbacks.summarize()
     const connectionState = response.outcome === 'ok' ? 'connected' : 'unknown'
     const state = misconfiguration ?? (callbacksMissing ? 'callbacks-missing' : connectionState)
-    const detail = { state, unreportedChangesLastHour: lastHour, lastReceivedAt: this.monitor.lastReceived?.at ?? null }
+    const detail = { state, isOutage, unreportedChangesLastHour: lastHour, lastReceivedAt: this.monitor.lastReceived?.at ?? null }
     return { ok: state === 'connected', detail }
   }
 }

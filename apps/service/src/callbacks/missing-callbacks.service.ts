@@ -3,6 +3,8 @@ import type { RoomIndex } from '#index'
 import { registerGauge } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { CallbackMonitor } from './callback-monitor.js'
+import { ReceivedCallbackLog } from './received-callback-log.js'
+import { isCallbackOutage } from './callback-outage.js'
 
 /** Room changes that were discovered by polling the vendor instead of being reported by a callback. */
 export interface UnreportedChanges {
@@ -12,6 +14,8 @@ export interface UnreportedChanges {
   readonly callbacksMissing: boolean
   /** True while the store is not open. The other fields then say nothing. */
   readonly isUnknown?: boolean
+  /** True if callbacks have stopped or a large share is lost. False for an isolated loss while other callbacks arrive. */
+  readonly isOutage: boolean
 }
 
 const hourMs = 3_600_000
@@ -25,6 +29,7 @@ export class MissingCallbacksService implements OnModuleInit {
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly monitor: CallbackMonitor,
+    private readonly arrivals: ReceivedCallbackLog,
   ) {}
 
   onModuleInit(): void {
@@ -44,7 +49,10 @@ export class MissingCallbacksService implements OnModuleInit {
     const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.summarizeUnreported(oneHourAgo())
     const callbackTimes = [callbackAt ?? '', this.monitor.lastReceived?.at ?? '']
     const isSilentSinceLastChange = lastFoundAt !== null && callbackTimes.every((time) => time < lastFoundAt)
-    return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange }
+    const counts = this.arrivals.report().minutes.flatMap(({ results }) => Object.values(results))
+    const received = counts.reduce((sum, count) => sum + count, 0)
+    const isOutage = isCallbackOutage({ lost: lastHour, received, isSilent: isSilentSinceLastChange })
+    return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange, isOutage }
   }
 
   /** Returns the room changes found in the last hour for which no callback arrived, newest first. */

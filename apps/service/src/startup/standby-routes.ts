@@ -31,7 +31,7 @@ export interface StandbyOptions {
   readonly gateway: CallbackGateway
 }
 
-const unknownChanges: UnreportedChanges = { lastHour: 0, lastFoundAt: null, callbacksMissing: false, isUnknown: true }
+const unknownChanges: UnreportedChanges = { lastHour: 0, lastFoundAt: null, callbacksMissing: false, isOutage: false, isUnknown: true }
 
 /**
  * Registers the routes that work without the store. They serve while the service starts or stops, and with `--inbox-only`. Every other

@@ -1840,6 +1840,8 @@ export interface components {
       callbacksMissing: boolean
       /** @description True while the store is not open. The other fields then say nothing. */
       isUnknown?: boolean
+      /** @description True if callbacks have stopped or a large share is lost. False for an isolated loss while other callbacks arrive. */
+      isOutage: boolean
     }
     ChecklistItem: {
       /** @description A stable name, such as `callbacks-signed`. */
@@ -6092,7 +6094,8 @@ export interface operations {
            *       "unreportedChanges": {
            *         "lastHour": 1,
            *         "lastFoundAt": "2026-03-26T17:29:16.000Z",
-           *         "callbacksMissing": true
+           *         "callbacksMissing": true,
+           *         "isOutage": true
            *       },
            *       "minutes": [
            *         {
@@ -10141,7 +10144,8 @@ export interface operations {
            *         "unreportedChanges": {
            *           "lastHour": 1,
            *           "lastFoundAt": "2026-03-26T17:29:16.000Z",
-           *           "callbacksMissing": true
+           *           "callbacksMissing": true,
+           *           "isOutage": true
            *         }
            *       },
            *       "checklist": [

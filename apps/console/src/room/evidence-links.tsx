@@ -1,0 +1,30 @@
+import { Printer } from 'lucide-react'
+import { withBasePath } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { DownloadLink } from '../components/page.js'
+import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { usePointInTimeParams } from './shared.js'
+
+/** Links to the printable report of the broadcast that was open at `at`, and to the evidence file of the whole room. */
+export const EvidenceLinks = ({ roomId, at }: { readonly roomId: string; readonly at: string | undefined }) => {
+  const { audit, room: texts } = useUiStrings()
+  const zone = useTimeZoneName()
+  const { knownAt } = usePointInTimeParams()
+  if (!useHasScope()('audit:read')) {
+    return null
+  }
+  const reportParams = new URLSearchParams({ roomId, zone, ...(at && { at }), ...(knownAt && { knownAt }) })
+  return (
+    <>
+      <a className="button plain" href={withBasePath(`/v1/audit/report?${reportParams}`)} target="_blank" rel="noreferrer">
+        <Printer />
+        {audit.printableReport}
+      </a>
+      <DownloadLink
+        kind="plain"
+        label={texts.exportEvidence}
+        href={withBasePath(`/v1/audit/evidence?${new URLSearchParams({ roomId, zone })}`)}
+      />
+    </>
+  )
+}
