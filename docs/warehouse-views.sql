@@ -402,3 +402,28 @@ SELECT room, life, account, on_air_seat AS seat, occurred AS since,
   greatest(occurred, CASE WHEN ended_by IS NOT NULL THEN earliest_end WHEN life_has_ended THEN open_until ELSE now() END) AS until,
   coalesce(ended_by, CASE WHEN life_has_ended THEN 'room-ended' END) AS ended_by
 FROM transitions WHERE on_air_seat IS NOT NULL;
+
+-- One row per owner change: every ownership period except the first of its life. Sort by `changed_at`, `room`, `life`, and `place`.
+-- If no callback `reported` the change, it happened between `changed_earliest` and `changed_at`, and `from_account` is NULL.
+CREATE OR REPLACE VIEW owner_changes AS
+WITH owners AS (
+  SELECT *, row_number() OVER trail AS n, lag(account) OVER trail AS previous_account, lag(known_from) OVER trail AS previous_known_from
+  FROM ownerships WINDOW trail AS (PARTITION BY room, life ORDER BY place)
+), changes AS (
+  SELECT owners.*, events.event AS fact, CASE
+      WHEN known_from = 'predecessor' OR type = 'room-ledger.RoomDestroyed' THEN 'inferred'
+      WHEN previous_known_from = 'predecessor' AND n = 2 THEN 'first'
+      WHEN previous_known_from = 'predecessor' OR known_from = 'observation' THEN 'gap'
+      ELSE 'continuous' END AS link
+  FROM owners JOIN events ON events.id = owners.event WHERE n > 1
+), requests AS (
+  SELECT room, event->>'operationid' AS operation, event->'data' AS request FROM events WHERE type LIKE '%Requested'
+)
+SELECT changes.room, changes.life, name AS room_name, place, since_latest AS changed_at, since_earliest AS changed_earliest,
+  known_from = 'change' AS reported, CASE WHEN known_from = 'change' THEN previous_account END AS from_account, account AS to_account, link,
+  fact->>'origin' AS source, coalesce((fact->>'imported') = 'true', false) AS imported,
+  CASE WHEN link = 'inferred' THEN 'unknown' ELSE fact->>'authid' END AS actor,
+  request->'requestedBy'->>'id' AS requested_by, request->'requestedBy'->>'onBehalfOf' AS on_behalf_of, request->>'reason' AS reason, event
+FROM changes
+JOIN broadcasts ON broadcasts.room = changes.room AND broadcasts.life = changes.life
+LEFT JOIN requests ON requests.room = changes.room AND operation = CASE WHEN link <> 'inferred' THEN fact->>'operationid' END;

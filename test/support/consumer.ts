@@ -17,6 +17,8 @@ export interface ConsumerOptions {
   readHandledIds(directory: string): readonly string[]
   /** Whether the consumer stores copies of events and deletes them when an account is erased. */
   readonly keepsCopies?: boolean
+  /** Whether the consumer also loads the erased versions of the copies that it deletes. */
+  readonly reloadsErased?: boolean
 }
 
 /** Creates a function that reads the event IDs from a consumer's SQLite database, in insertion order. */
@@ -90,7 +92,7 @@ const createCallbackWriter = (world: World, roomPrefix: string) => {
 export const verifyDocumentedConsumer = async (
   world: World,
   roomPrefix: string,
-  { page, file, command, env, readHandledIds, keepsCopies = false }: ConsumerOptions,
+  { page, file, command, env, readHandledIds, keepsCopies = false, reloadsErased = false }: ConsumerOptions,
 ): Promise<void> => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-consumer-'))
   await symlink(resolve('node_modules'), join(directory, 'node_modules'), 'junction')
@@ -135,6 +137,12 @@ export const verifyDocumentedConsumer = async (
     expect(filterHandledIds(ledgerIds)).toEqual(ledgerIds)
     if (keepsCopies) {
       await verifyConsumerErasure(world, `owner-${roomPrefix}`, () => readHandledIds(directory))
+    }
+    if (reloadsErased) {
+      const { events } = (await world.api('get', '/v1/events?after=start&types=RoomCreated,RoomDestroyed')).body
+      const erasedIds: string[] = events.filter(({ erasureid }) => erasureid).map(({ id }) => id)
+      expect(erasedIds).not.toEqual([])
+      await eventually(() => erasedIds.every((id) => readHandledIds(directory).includes(id)))
     }
   } catch (error) {
     throw new Error(`${(error as Error).message}\nConsumer output:\n${consumers.map((consumer) => consumer.output()).join('\n--\n')}`, {

@@ -32,6 +32,7 @@ describe('the guide to consuming the feed', () => {
       env: getEnv(),
       readHandledIds: createEventIdReader('feed.db'),
       keepsCopies: true,
+reloadsErased: true,
     }))
 
   withRequiredPrograms(['python3'], 'the Python consumer in the feed guide', () => {
@@ -43,6 +44,7 @@ describe('the guide to consuming the feed', () => {
         env: getEnv(),
         readHandledIds: createEventIdReader('feed.db'),
         keepsCopies: true,
+reloadsErased: true,
       }))
   })
 
@@ -55,6 +57,7 @@ describe('the guide to consuming the feed', () => {
         env: getEnv(),
         readHandledIds: readEventIds,
         keepsCopies: true,
+reloadsErased: true,
       }))
   })
 

@@ -3,6 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { onAirEventTypes, roomEventTypes } from '#room'
+import { buildSeatsCallback } from '../../support/on-air-steps.js'
 import { verifyDocumentedConsumer } from '../../support/consumer.js'
 import { eventually } from '../../support/eventually.js'
 import { findFreePort } from '../../support/free-port.js'
@@ -17,9 +19,18 @@ const page = 'docs/how-to/load-a-warehouse.md'
 const sortKeys = (value: unknown): unknown =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.fromEntries(Object.entries(value).toSorted()) : value
 
+/** Returns a cursor that the service rejects with 409, as it does after a restore. */
+const createForeignCursor = async (): Promise<string> => {
+  const other = await createWorld()
+  await other.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'elsewhere' }).expect(200)
+  const { cursor } = (await other.api('get', '/v1/events?after=start')).body
+  await other.close()
+  return cursor
+}
+
 describe('the warehouse guide', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld({ PORT: String(await findFreePort()) })))
+  beforeAll(async () => void (world = await createWorld({ PORT: String(await findFreePort()), LIVE_RECORD_ON_AIR: 'true' })))
   afterAll(() => world.close())
   const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
   /** Names that are valid in JSON but may not be valid in a text column. */
@@ -30,7 +41,7 @@ describe('the warehouse guide', () => {
   const readExpectedRows = async (): Promise<readonly string[]> => {
     const events: { readonly id: string }[] = []
     for (let after = 'start'; ;) {
-      const { body } = await world.api('get', `/v1/events?after=${after}&limit=500`).expect(200)
+      const { body } = await world.api('get', `/v1/events?after=${after}&limit=500&types=${[...roomEventTypes, ...onAirEventTypes].join()}`).expect(200)
       if (body.events.length === 0) {
         return normalizeEvents(events)
       }
@@ -48,6 +59,7 @@ describe('the warehouse guide', () => {
   const recordRoomsForAccount = async (account: string) => {
     const [RoomId, EventTime] = [`live_${account}`, Date.now() - 60_000]
     await sendCallback('CallbackAfterCreateRoom', { RoomInfo: { RoomId, Owner_Account: account }, EventTime })
+    await world.callback(buildSeatsCallback(RoomId, { 0: account }, EventTime)).expect(200)
     await sendCallback('CallbackAfterDestroyRoom', { RoomId, EventType: 'DestroyByUser', EventTime: EventTime + 1 })
     await sendCallback('CallbackAfterChangeOwner', { RoomId: 'given', OriginalOwner_Account: account, CurrentOwner_Account: 'ben' })
   }
@@ -108,10 +120,13 @@ describe('the warehouse guide', () => {
       await eventually(tableMatchesFeed)
       expect(postgres.query("SELECT count(*) FROM events WHERE event::text LIKE '%carla%'")).toEqual(['0'])
       await first.kill()
-      postgres.query(`UPDATE feed SET one = 1; UPDATE events SET event = '{"id":"x"}'`)
+      postgres.query(`UPDATE feed SET one = 2; UPDATE events SET event = '{"id":"x"}'`)
       const second = start()
       await eventually(tableMatchesFeed)
       await second.kill()
+      postgres.query(`UPDATE feed SET cursor = '${await createForeignCursor()}'`)
+      const third = start()
+      expect([await third.ended, third.output()]).toEqual([[1, null], expect.stringMatching(/HTTP 409.*"detail"/)])
       await rm(directory, { recursive: true })
     })
   })
@@ -129,7 +144,7 @@ describe('the warehouse guide', () => {
           const ids = query("SELECT id FROM 'events.parquet' ORDER BY id")
           return { said: program.output(), ids: ids.split('\n') }
         }
-        const readStoredIds = async () => (await world.store.events('room-')).map(({ id }) => id).toSorted()
+        const readStoredIds = async () => [...(await world.store.events('room-')), ...(await world.store.events('onAir-'))].map(({ id }) => id).toSorted()
 
         await recordUnusualFacts('odd-too')
         expect(await load()).toEqual({ said: '', ids: await readStoredIds() })
@@ -149,10 +164,12 @@ describe('the warehouse guide', () => {
               .map((event) => JSON.parse(event)),
           )
         expect(readRows()).toEqual(await readExpectedRows())
-        execFileSync('duckdb', ['warehouse.duckdb', `UPDATE feed SET one = 1; UPDATE events SET event = '{"id":"x"}'`], { cwd: directory })
+        execFileSync('duckdb', ['warehouse.duckdb', `UPDATE feed SET one = 2; UPDATE events SET event = '{"id":"x"}'`], { cwd: directory })
         await load()
         expect(readRows()).toEqual(await readExpectedRows())
         expect(query(await readCodeBlock(page, "FROM 'events.parquet' GROUP"))).toMatch(/^room-ledger\.OwnerChanged\|\d+$/m)
+        execFileSync('duckdb', ['warehouse.duckdb', `UPDATE feed SET cursor = '${await createForeignCursor()}'`], { cwd: directory })
+        expect((await load()).said).toMatch(/HTTP 409.*"detail"/)
       } finally {
         await rm(directory, { recursive: true, force: true })
       }

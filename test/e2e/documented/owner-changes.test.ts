@@ -1,0 +1,151 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'csv-parse/sync'
+import fc from 'fast-check'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { createAuditSteps } from '../../support/audit-steps.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { startPostgres } from '../../support/postgres.js'
+import { scaleCaseCount } from '../../support/random-cases.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { createRoomSteps } from '../../support/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+const step = fc.record({
+  action: fc.constantFrom('transfer', 'transfer', 'transfer', 'rename', 'destroy'),
+  account: fc.constantFrom('anna', 'ben', 'carla', '0042'),
+  pauseMs: fc.constantFrom(0, 300, 90_000, 90_000),
+  delivery: fc.constantFrom('prompt', 'prompt', 'late', 'late', 'twice', 'lost', 'imported'),
+})
+const seed = fc.readConfigureGlobal().seed ?? Date.now()
+const histories = fc.sample(fc.array(step, { minLength: 8, maxLength: 24, size: 'max' }), { seed, numRuns: scaleCaseCount(300) })
+
+/** Plays a room's history at the vendor, and returns its callbacks. */
+const buildCallbacks = (RoomId: string, history: (typeof histories)[number]) => {
+  let owner: string | undefined
+  let EventTime = Date.UTC(2026, 2, 1)
+  return history.map(({ action, account, pauseMs, delivery }, index) => {
+    EventTime += pauseMs
+    const previous = owner
+    const build = (command: string, fields: object) => ({
+      delivery,
+      body: { CallbackCommand: `Live.CallbackAfter${command}`, RoomId, EventTime, Operator_Account: previous ?? account, ...fields },
+    })
+    if (previous === undefined) {
+      owner = account
+      return build('CreateRoom', { RoomInfo: { RoomId, RoomName: `Show ${index}`, Owner_Account: account } })
+    }
+    if (action === 'transfer') {
+      owner = account
+      return build('ChangeOwner', { OriginalOwner_Account: previous, CurrentOwner_Account: account })
+    }
+    if (action === 'rename') {
+      return build('UpdateRoomInfo', { RoomInfo: { RoomId, RoomName: `Show ${index}` } })
+    }
+    owner = undefined
+    return build('DestroyRoom', { EventType: 'DestroyByUser', RoomInfo: { RoomId, Owner_Account: previous } })
+  })
+}
+
+const csvColumns = 'roomId life roomName from to link source imported actorId requestedBy onBehalfOf reason eventId'.split(' ')
+const sql = `SELECT CAST(round(extract(epoch FROM changed_at) * 1000) AS bigint), room, life, room_name, from_account, to_account, link, source,
+  CAST(imported AS text), actor, requested_by, on_behalf_of, reason, event FROM owner_changes ORDER BY changed_at, room, life, place`
+const formatRow = (row): string => [Date.parse(row.at), ...csvColumns.map((column) => row[column] ?? '')].join('|')
+
+describe(`the owner changes of random rooms with late and lost callbacks (seed ${seed})`, () => {
+  let world: World
+  let expected
+  let expectedRows: string[]
+  const listAll = async (path: string) => {
+    const items = []
+    for (let cursor = undefined; cursor !== null; ) {
+      const { body } = await world.api('get', path).query({ cursor }).expect(200)
+      items.push(...body.items)
+      cursor = body.nextCursor
+    }
+    return items
+  }
+  const deliver = async (callbacks: ReturnType<typeof buildCallbacks>) => {
+    const select = (...kinds: string[]) => callbacks.filter(({ delivery }) => kinds.includes(delivery)).map(({ body }) => body)
+    for (const body of [...select('prompt', 'twice'), ...select('late', 'twice').toReversed()]) {
+      await world.callback(body).expect(200)
+    }
+    for (const body of select('imported')) {
+      await world.api('post', '/v1/callbacks/import').send({ lines: [JSON.stringify(body)] }).expect(200)
+    }
+  }
+  const startLoader = async (file: string, env = {}) => {
+    writeFileSync(join(world.directory, file), await readCodeBlock('docs/how-to/load-a-warehouse.md', `${file}:`))
+    return startExternalProgram('sh', [file], { cwd: world.directory, env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
+  }
+  const views = readFileSync('docs/warehouse-views.sql', 'utf8')
+
+  beforeAll(async () => {
+    world = await createWorld({ RECONCILE_RATE: '0' })
+    const steps = createRoomSteps(world)
+    await steps.prepare('change-owner', 'managed')
+    await steps.changeOwner('managed', 'ben').send({ reason: 'T-4711' }).set('On-Behalf-Of', 'staff').set('Prefer', 'wait=10').expect(200)
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'managed', { account: 'ben', newOwner: 'carla' })
+    await steps.reconcile('managed').expect(200)
+    // The sandbox does not know the random rooms. A background check would end them while the lists are compared.
+    await steps.setFaults({ http502: 1 })
+    await Promise.all(histories.map((history, index) => deliver(buildCallbacks(`room${1000 + index}`, history))))
+
+    const changes = []
+    for (const [roomId, broadcasts] of Map.groupBy(await listAll('/v1/broadcasts?limit=500'), (broadcast) => broadcast.roomId)) {
+      const trail = await listAll(`/v1/rooms/${roomId}/owners`)
+      for (const { life, roomName } of broadcasts.toSorted((a, b) => a.life - b.life)) {
+        const successors = trail.filter((item) => item.life === life).slice(1)
+        changes.push(...successors.map((item) => ({ ...item, roomId, roomName, at: item.since ?? item.sinceWithin.by })))
+      }
+    }
+    expected = changes.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.roomId.localeCompare(b.roomId))
+    expectedRows = expected.map(({ actor, requestedBy, imported = false, ...item }) =>
+      formatRow({ ...item, imported, actorId: actor.id, requestedBy: requestedBy?.id, onBehalfOf: requestedBy?.onBehalfOf }),
+    )
+  })
+  afterAll(() => world.close())
+
+  it("equal the union of the rooms' trails in JSON, in both orders", async () => {
+    expect(new Set(expected.map(({ link }) => link))).toEqual(new Set(['first', 'continuous', 'gap', 'inferred']))
+    expect(await listAll('/v1/owner-changes?order=asc&limit=17')).toEqual(expected)
+    expect(await listAll('/v1/audit/owner-changes')).toEqual(expected.toReversed())
+  })
+
+  it('are the same in CSV', async () => {
+    const { text } = await world.api('get', '/v1/owner-changes?order=asc&format=csv&ids=plain').expect(200)
+    expect(parse(text, { columns: true }).map(formatRow)).toEqual(expectedRows)
+  })
+
+  it("are the same in the verifier's sentences", async () => {
+    const { verify, run } = createAuditSteps(world)
+    await verify()
+    const { stdout } = await run(['verify', 'export.ndjson', '--key', 'public.pem', '--all-owner-changes'])
+    const listed = [...stdout.matchAll(/(\S+): room (\S+) passed (?:from \S+ )?to (\w+)/g)].map((match) => match.slice(1).join())
+    expect(listed.toSorted()).toEqual(expected.map(({ at, roomId, to }) => [at, roomId, to].join()).toSorted())
+  })
+
+  withRequiredPrograms(['curl', 'duckdb'], 'the owner changes in DuckDB', () => {
+    it('are the same in DuckDB', async () => {
+      await (await startLoader('load-duckdb.sh')).ended
+      const options = { cwd: world.directory, input: `${views}${sql}`, encoding: 'utf8' } as const
+      expect(execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], options).trim().split('\n')).toEqual(expectedRows)
+    })
+  })
+
+  withRequiredPrograms(['curl', 'psql', 'initdb', 'postgres'], 'the owner changes in PostgreSQL', () => {
+    it('are the same in PostgreSQL', async () => {
+      const postgres = await startPostgres()
+      onTestFinished(() => postgres.close())
+      const loader = await startLoader('load-postgres.sh', postgres.env)
+      onTestFinished(() => loader.kill())
+      const eventCount = (await world.store.events('room-')).length
+      await eventually(() => postgres.query("SELECT to_regclass('feed')")[0] === 'feed')
+      await eventually(() => Number(postgres.query('SELECT count(*) FROM events')[0]) === eventCount)
+      postgres.query(`ANALYZE; ${views}`)
+      expect(postgres.query(sql)).toEqual(expectedRows)
+    })
+  })
+})
