@@ -1,5 +1,5 @@
 import type { Fact, OperationStatus, Request } from '#room'
-import { optionalCondition, type PagedQuery } from './paging.js'
+import { periodConditions, type PagedQuery, type PageRequest } from './paging.js'
 
 export interface ActivityFilter {
   /** A vendor account, a credential ID, or an `On-Behalf-Of` value. */
@@ -37,9 +37,9 @@ const view = `json_patch('{}', json_object(
 )) AS view`
 
 /** Builds the query for a page of one person's actions, newest first. */
-export const buildActivityQuery = ({ person, from, to }: ActivityFilter): PagedQuery => ({
+export const buildActivityQuery = ({ person, ...period }: ActivityFilter & Pick<PageRequest, 'cursor'>): PagedQuery => ({
   table: 'actions',
-  where: [['person = ?', person], ...optionalCondition(from, 'at >= ?'), ...optionalCondition(to, 'at < ?')],
+  where: [['person = ?', person], ...periodConditions(period, true)],
   order: ['at', 'room_id', 'revision'],
   descending: true,
   view,

@@ -1,5 +1,5 @@
 import type { OwnerChange } from '#room'
-import { optionalCondition, type PagedQuery, type SqlCondition } from './paging.js'
+import { optionalCondition, periodConditions, type PagedQuery, type PageRequest, type SqlCondition } from './paging.js'
 
 export interface OwnerChangeFilter {
   /** Matches changes with `from` ≤ `at` < `to` (RFC 3339, UTC, with milliseconds). */
@@ -26,9 +26,10 @@ const viewWithRoomName = `json_set(view, '$.roomName', json((
 ))) AS view`
 
 /** Builds the query for a page of owner changes. Each filter has an index in the order of the list. */
-export const buildOwnerChangesQuery = ({ from, to, roomId, account, by, order }: OwnerChangeFilter): PagedQuery => {
+export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequest, 'cursor'>): PagedQuery => {
+  const { roomId, account, by, order } = filter
   const query = { table: 'owner_changes', order: ['at', 'room_id', 'sequence'], descending: order !== 'asc', view: viewWithRoomName }
-  const inRange = [...optionalCondition(from, 'at >= ?'), ...optionalCondition(to, 'at < ?')]
+  const inRange = periodConditions(filter, query.descending)
   const hasAccount = optionalCondition(account, '? IN (from_account, to_account)')
   const isMadeBy = optionalCondition(by, '? IN (actor, requested_by, on_behalf_of)')
   if (roomId !== undefined) {

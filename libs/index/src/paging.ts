@@ -38,6 +38,19 @@ export const anyOfCondition = (anyOf: AnyOf | undefined, column: string): SqlCon
   return [[`${column} IN (${values.map(() => '?').join()})`, ...values]]
 }
 
+/**
+ * Returns the conditions `from` ≤ `at` < `to` for a list that is sorted by `at`. After the first page, a unary `+` keeps SQLite from
+ * starting at the edge of the period, so that it starts at the cursor instead.
+ */
+export const periodConditions = (
+  { from, to, cursor }: Readonly<Partial<Record<'from' | 'to' | 'cursor', string | undefined>>>,
+  descending: boolean,
+): readonly SqlCondition[] => {
+  const startColumn = cursor === undefined ? 'at' : '+at'
+  const [fromColumn, toColumn] = descending ? ['at', startColumn] : [startColumn, 'at']
+  return [...optionalCondition(from, `${fromColumn} >= ?`), ...optionalCondition(to, `${toColumn} < ?`)]
+}
+
 export interface PagedQuery {
   readonly table: string
   /** The index to use. By default, SQLite chooses. */

@@ -25,6 +25,17 @@ const step = fc.record({
   isCommand: fc.boolean(),
 })
 
+/** The last change explains the destroy's owner, so the compacted changes stop being late. */
+const explainedDestroy = (
+  [
+    [fixtures.created('r', 'anna'), 500],
+    [{ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', lastInfo: { owner: 'carla' } } }, 0],
+    [fixtures.ownerChanged('r', 'anna', 'ben'), 400],
+    [fixtures.ownerChanged('r', 'ben', 'anna'), 300],
+    [fixtures.ownerChanged('r', 'anna', 'carla'), 200],
+  ] as const
+).map(([event, delay]) => ({ fact: event, delay, actor: 'anna', advance: 0, isCommand: false }))
+
 const listExpectedChanges = (state: RoomState) =>
   [...Map.groupBy(getOwnerTrailItems(state), ({ life }) => life).values()]
     .flatMap((owners) => owners.slice(1))
@@ -80,6 +91,6 @@ it('keeps the owner changes and the activity equal to a full fold while late fac
       expect(listedActions.toSorted()).toEqual(actions.map((placed) => `${placed.at} ${placed.fact.id}`).toSorted())
       await index.stop()
     }),
-    { numRuns: scaleCaseCount(200) },
+    { numRuns: scaleCaseCount(200), examples: [[explainedDestroy]] },
   )
 })

@@ -51,7 +51,10 @@ export const evolveRoom = (state: RoomState, storedEvents: readonly RoomEvent[])
   const erasures = eventsToScan.filter(({ type }) => type === 'SubjectErased').length
   const emptied = evolveEmptiedLives(state.emptied, eventsToScan)
   const isRenumbered = emptied !== state.emptied
-  if (state.snapshot && (isRenumbered || reviews.length > 0 || affectsCompactedHistory(state, events, facts))) {
+  if (
+    state.snapshot &&
+    (isRenumbered || reviews.length > 0 || affectsCompactedHistory(state, events, facts) || mayChangeLateness(state, facts))
+  ) {
     throw new FullHistoryRequiredError()
   }
   return {
@@ -106,6 +109,21 @@ const affectsCompactedHistory = (
     return operationId !== undefined && !knownOperationIds.has(operationId)
   })
 }
+
+const lifecycleTypes = new Set<string>(['RoomCreated', 'RoomObserved', 'RoomDestroyed'])
+
+/**
+ * A compacted owner change is `late` if a newer change of its broadcast was recorded first. A fact that is inserted before that newer
+ * event can alter this, by splitting the broadcast or by explaining the owner that a check or a destroy reported.
+ */
+const mayChangeLateness = ({ snapshot, facts }: RoomState, newFacts: readonly RecordedFact[]): boolean =>
+  facts.some(
+    ({ type, revision, metadata }) =>
+      revision < snapshot!.last.factRevision &&
+      newFacts.some(
+        (fact) => fact.metadata.occurredAt <= metadata.occurredAt && (lifecycleTypes.has(fact.type) || lifecycleTypes.has(type)),
+      ),
+  )
 
 const findFirstRevision = (events: readonly RoomEvent[], firstSoFar: number): number =>
   events.reduce((first, { revision }) => (first < 0 ? revision : Math.min(first, revision)), firstSoFar)

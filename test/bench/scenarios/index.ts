@@ -1,5 +1,6 @@
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
+import { measureAuditLists } from './audit-lists.js'
 import { measureBroadcasts } from './broadcasts.js'
 import { measureBusyRoomMemory, measureBusyRooms, measureBusyRoomsOnEventStore } from './busy-room.js'
 import { measureCacheMisses } from './cache-misses.js'
@@ -38,6 +39,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   reads: measureReads,
   scale: measureScale,
   broadcasts: measureBroadcasts,
+  'audit-lists': measureAuditLists,
   erasure: measureErasure,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,

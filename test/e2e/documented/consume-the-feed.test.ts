@@ -32,7 +32,7 @@ describe('the guide to consuming the feed', () => {
       env: getEnv(),
       readHandledIds: createEventIdReader('feed.db'),
       keepsCopies: true,
-reloadsErased: true,
+      reloadsErased: true,
     }))
 
   withRequiredPrograms(['python3'], 'the Python consumer in the feed guide', () => {
@@ -44,7 +44,7 @@ reloadsErased: true,
         env: getEnv(),
         readHandledIds: createEventIdReader('feed.db'),
         keepsCopies: true,
-reloadsErased: true,
+        reloadsErased: true,
       }))
   })
 
@@ -57,7 +57,7 @@ reloadsErased: true,
         env: getEnv(),
         readHandledIds: readEventIds,
         keepsCopies: true,
-reloadsErased: true,
+        reloadsErased: true,
       }))
   })
 

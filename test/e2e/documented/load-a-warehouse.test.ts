@@ -41,7 +41,9 @@ describe('the warehouse guide', () => {
   const readExpectedRows = async (): Promise<readonly string[]> => {
     const events: { readonly id: string }[] = []
     for (let after = 'start'; ;) {
-      const { body } = await world.api('get', `/v1/events?after=${after}&limit=500&types=${[...roomEventTypes, ...onAirEventTypes].join()}`).expect(200)
+      const { body } = await world
+        .api('get', `/v1/events?after=${after}&limit=500&types=${[...roomEventTypes, ...onAirEventTypes].join()}`)
+        .expect(200)
       if (body.events.length === 0) {
         return normalizeEvents(events)
       }
@@ -144,7 +146,8 @@ describe('the warehouse guide', () => {
           const ids = query("SELECT id FROM 'events.parquet' ORDER BY id")
           return { said: program.output(), ids: ids.split('\n') }
         }
-        const readStoredIds = async () => [...(await world.store.events('room-')), ...(await world.store.events('onAir-'))].map(({ id }) => id).toSorted()
+        const readStoredIds = async () =>
+          [...(await world.store.events('room-')), ...(await world.store.events('onAir-'))].map(({ id }) => id).toSorted()
 
         await recordUnusualFacts('odd-too')
         expect(await load()).toEqual({ said: '', ids: await readStoredIds() })

@@ -59,7 +59,7 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
   let expectedRows: string[]
   const listAll = async (path: string) => {
     const items = []
-    for (let cursor = undefined; cursor !== null; ) {
+    for (let cursor = undefined; cursor !== null;) {
       const { body } = await world.api('get', path).query({ cursor }).expect(200)
       items.push(...body.items)
       cursor = body.nextCursor
@@ -72,7 +72,10 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
       await world.callback(body).expect(200)
     }
     for (const body of select('imported')) {
-      await world.api('post', '/v1/callbacks/import').send({ lines: [JSON.stringify(body)] }).expect(200)
+      await world
+        .api('post', '/v1/callbacks/import')
+        .send({ lines: [JSON.stringify(body)] })
+        .expect(200)
     }
   }
   const startLoader = async (file: string, env = {}) => {
@@ -129,9 +132,13 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
 
   withRequiredPrograms(['curl', 'duckdb'], 'the owner changes in DuckDB', () => {
     it('are the same in DuckDB', async () => {
-      await (await startLoader('load-duckdb.sh')).ended
+      await (
+        await startLoader('load-duckdb.sh')
+      ).ended
       const options = { cwd: world.directory, input: `${views}${sql}`, encoding: 'utf8' } as const
-      expect(execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], options).trim().split('\n')).toEqual(expectedRows)
+      expect(execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], options).trim().split('\n')).toEqual(
+        expectedRows,
+      )
     })
   })
 
