@@ -101,8 +101,8 @@ Try it:
   curl -s -X PUT ${auth} -H 'Content-Type: application/json' -H 'Prefer: wait=5' -d '{"newOwner":"dora","reason":"trying it out"}' ${room}/owner
   curl -s ${auth} ${room}/owners
 
-Watch the events from another terminal:
+Watch the room's events from another terminal:
 
-  curl -N ${auth} ${serviceUrl}/v1/events/stream
+  curl -N ${auth} '${serviceUrl}/v1/events/stream?roomId=${encodeURIComponent(roomId)}'
 `
 }

@@ -10,6 +10,7 @@ import { Time, useUiStrings } from '../preferences/preferences.js'
 /** The fields of an exported event that this page uses. */
 interface ExportedEvent {
   readonly id: string
+  readonly stream: string
   readonly type: string
   readonly data: DescribedEvent['data']
   readonly metadata: Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> & {
@@ -78,13 +79,18 @@ const fetchFirstEvents = async (url: string, signal: AbortSignal): Promise<reado
   if (!response.ok) {
     throw await response.json()
   }
+  if (!response.headers.get('Content-Type')?.includes('ndjson')) {
+ throw new Error('The response is not an export. A gateway may have sent it.')
+}
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
   const events: ExportedEvent[] = []
   let partialLine = ''
   for (let chunk = await reader.read(); !chunk.done && events.length < maxShownEvents; chunk = await reader.read()) {
     const lines = (partialLine + chunk.value).split('\n')
     partialLine = lines.pop()!
-    events.push(...lines.map((line) => JSON.parse(line).content).filter(Boolean))
+    const contents = lines.map((line): ExportedEvent | undefined => JSON.parse(line).content).filter((event) => event !== undefined)
+    // Every export includes the ledger's restore and erasure records, whatever its filter.
+    events.push(...contents.filter(({ stream }) => stream !== 'restores' && stream !== 'erasures'))
   }
   await reader.cancel()
   return events.slice(0, maxShownEvents)

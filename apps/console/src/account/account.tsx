@@ -18,6 +18,7 @@ import { useFilters } from '../components/filters.js'
 import { Form } from '../components/form.js'
 import { Button, CopyButton, EmptyState, Page, QueryResult, Section } from '../components/page.js'
 import { DescriptionItem } from '../components/inline.js'
+import { PersonOperations } from '../operations/operations.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { AccountEvents } from './account-events.js'
 import { OwnedRooms } from './owned-rooms.js'
@@ -26,7 +27,7 @@ import { PersonalData } from './personal-data.js'
 /** Shows a vendor account: its totals in a period, the rooms that it owns now, its broadcasts, and the events that mention it. */
 export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
-  const { account: texts, broadcasts, copyId } = useUiStrings()
+  const { account: texts, broadcasts, operations, copyId } = useUiStrings()
   const hasScope = useHasScope()
   const [search] = useFilters()
   const period = usePeriod(search)
@@ -41,11 +42,13 @@ export const AccountPage = () => {
         </span>
       }
       actions={
+<>{hasScope('audit:read') && <Link className="button" to="/audit/people" search={{ person: account }}>{texts.activity}</Link>}
         <Link className="button" to="/broadcasts" search={{ owner: account }}>
           {texts.broadcasts}
-        </Link>
-      }
+</Link></>}
     >
+<PersonOperations title={operations.onBehalfOf(account)} filter={{ onBehalfOf: account }} />
+<PersonOperations title={operations.sentWith(account)} filter={{ requestedBy: account }} />
       <PeriodFields period={period} />
       <Section title={texts.summary} description={periodName} actions={<TotalsDownload by="owner-day" selection={selection} />} isCard>
         <AccountTotals selection={selection} />

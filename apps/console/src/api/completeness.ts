@@ -1,7 +1,8 @@
-/** The fields with which the service marks a response as possibly incomplete. */
+/** The fields that say how complete a response is. */
 interface Marks {
   readonly indexLag?: number
   readonly expiredBefore?: string
+  readonly total?: number
 }
 
 /** Returns the responses in a query's data: all pages of an infinite query, or else the data itself. */
@@ -18,3 +19,6 @@ export const hasIndexLag = (data: unknown): boolean => listResponses(data).some(
 /** Returns the retention cutoff, if a query's data reaches into time that retention has emptied. */
 export const findExpiredBefore = (data: unknown): string | undefined =>
   listResponses(data).find(({ expiredBefore }) => expiredBefore)?.expiredBefore
+
+/** Returns the `total` of a list that was requested with `count=true`, or undefined unless that total is exact. */
+export const getExactTotal = (data: unknown): number | undefined => (hasIndexLag(data) ? undefined : listResponses(data)[0]?.total)

@@ -1,12 +1,13 @@
 import { keepPreviousData } from '@tanstack/react-query'
 import { getKnownOwnerPeriods, findLongestServingOwner } from '#room'
 import { api, type Schemas } from '../api/client.js'
+import { getExactTotal } from '../api/completeness.js'
 import { flattenPages, paginationOptions } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { DownloadLink, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
 
@@ -32,6 +33,7 @@ const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readon
     <>
       <Quantity value={seconds} isDuration />
       {seconds !== null && exceedsPeriod && <span className="line quiet">{texts.wholeBroadcast}</span>}
+{broadcast.onAirWarnings.map((warning) => <span key={warning} className="line unsure range" title={texts.warnings[warning].detail}>{texts.warnings[warning].title}</span>)}
     </>
   )
 }
@@ -48,10 +50,11 @@ interface BroadcastsTableProps {
 export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsTableProps) => {
   const { broadcasts: texts, rooms, trail, fields, duration, onAir } = useUiStrings()
   const { owner } = selection
+const zone = useTimeZoneName()
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
   const options = { ...paginationOptions, placeholderData: keepPreviousData }
-  const query = api.useInfiniteQuery('get', '/v1/broadcasts', { params: { query: { ...params, limit: 100 } as object } }, options)
+  const query = api.useInfiniteQuery('get', '/v1/broadcasts', { params: { query: { ...params, limit: 100, count: true } as object } }, options)
   const statisticColumn = (title: string, name: keyof NonNullable<Broadcast['statistics']>, sort?: string): TableColumn<Broadcast> => ({
     title,
     sort,
@@ -147,7 +150,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
     <Section
       title={title}
       actions={
-        <DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', params)} fileName="broadcasts.csv" />
+        <DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', { ...params, zone })} />
       }
     >
       <PagedTable
@@ -156,7 +159,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
         query={query}
         keyOf={keyOf}
         sort="-startedAt"
-        pageSize={pageSize}
+        pageSize={pageSize} total={getExactTotal(query.data)}
         emptyText={texts.empty}
       />
     </Section>

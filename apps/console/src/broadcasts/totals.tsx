@@ -1,11 +1,13 @@
 import { keepPreviousData } from '@tanstack/react-query'
+import { Radio, TriangleAlert } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { api, withBasePath, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
+import { useFilters } from '../components/filters.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
-import { AccountWithAvatar, DescriptionItem, RoomLink } from '../components/inline.js'
+import { AccountWithAvatar, Caveat, DescriptionItem, RoomLink } from '../components/inline.js'
 import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import type { Period } from '../components/period.js'
 
@@ -18,10 +20,10 @@ export interface BroadcastFilter extends Pick<Period, 'from' | 'to'> {
   readonly minSeconds?: number | undefined
 }
 
-/** Returns the URL that downloads all results of a broadcast endpoint as a CSV file that Excel can open. */
+/** Returns the URL that downloads all results of a broadcast endpoint as a CSV file that Excel reads correctly in any language. */
 export const toCsvUrl = (path: string, query: object): string => {
   const params = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
-  return withBasePath(`${path}?${new URLSearchParams([...params, ['format', 'csv'], ['bom', 'true']])}`)
+  return withBasePath(`${path}?${new URLSearchParams([...params, ['format', 'csv'], ['bom', 'true'], ['wholeSeconds', 'true']])}`)
 }
 
 interface TotalsDownloadProps {
@@ -36,14 +38,14 @@ export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
   const texts = useUiStrings().broadcasts
   const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
   if (by === 'owner-day') {
-    return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} fileName="pay-statement.csv" />
+    return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} />
   }
-  return <DownloadLink kind="plain" label={texts.exports[by]} href={href} fileName={`${by}s.csv`} />
+  return <DownloadLink kind="plain" label={texts.exports[by]} href={href} />
 }
 
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
-export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', selection: BroadcastFilter) => {
-  const query = { by, ...selection, zone: useTimeZoneName() }
+export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', selection: BroadcastFilter, sort?: string) => {
+  const query = { by, ...selection, sort: sort as 'key' | undefined, zone: useTimeZoneName() }
   return api.useInfiniteQuery(
     'get',
     '/v1/broadcasts/summary',
@@ -61,7 +63,8 @@ interface TotalsSectionProps {
 /** Shows the totals per owner or per room, with a grand total. */
 export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
   const { fields, rooms, onAir } = useUiStrings()
-  const query = useBroadcastTotals(by, selection)
+  const [{ totalsSort }] = useFilters()
+  const query = useBroadcastTotals(by, selection, totalsSort)
   const loadMore = useLoadMore(query)
   return (
     <QueryResult query={query}>
@@ -79,7 +82,7 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
             isComplete={!query.hasNextPage}
             isByOwner={by === 'owner'}
             isDisjoint={by === 'room'}
-            onEnd={loadMore}
+            onEnd={loadMore} isSortable
           />
         </Section>
       )}
@@ -97,6 +100,7 @@ interface TotalsTableProps {
   readonly isComplete: boolean
   readonly onEnd?: () => void
   readonly pageSize?: number
+  readonly isSortable?: boolean
   /** True if no broadcast is counted in more than one row, in which case the rows' broadcast counts can be summed. */
   readonly isDisjoint?: boolean
   /** True if each row is an account. Time on air is then not totaled, because several accounts can be on air at once. */
@@ -113,6 +117,7 @@ const summedFields = [
   'withoutOnAir',
   'withIdleTime',
   'uncertain',
+'stillOpen', 'withOnAirWarnings',
 ] as const
 
 type Row = Totals & { readonly isTotal?: boolean }
@@ -145,24 +150,28 @@ export const TotalsTable = (props: TotalsTableProps) => {
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
     className: 'number',
+sort: `-${name}`,
     cell: (row) =>
       hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet none">–</span>,
   })
   const onAirColumn: TableColumn<Row> = {
     title: onAir.time,
+sort: '-onAirSeconds',
     className: 'number time',
-    cell: (row) => !(isByOwner && (row.isTotal || row.key === null)) && <OnAirTime totals={row} />,
+    cell: (row) => !(isByOwner && (row.isTotal || row.key === null)) && <>{row.withOnAirWarnings > 0 && <Caveat text={onAir.doubtful} />}<OnAirTime totals={row} /></>,
   }
   const columns: readonly TableColumn<Row>[] = [
-    { title: keyTitle, cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },
+    { title: keyTitle, sort: 'key', cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },
     {
       title: texts.duration,
+sort: '-seconds',
       className: 'number time',
-      cell: ({ seconds, uncertain }) => <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />,
+      cell: ({ seconds, uncertain, stillOpen }) => <>{stillOpen > 0 && <Caveat icon={Radio} text={texts.stillOpen} />}<Quantity value={seconds} isLowerBound={uncertain > 0} isDuration /></>,
     },
     ...(totals.some(hasOnAirTime) ? [onAirColumn] : []),
     {
       title: texts.count,
+sort: '-broadcasts',
       className: 'number',
       cell: ({ broadcasts, isTotal }) => (!isTotal || isDisjoint) && <Quantity value={broadcasts} />,
     },
@@ -174,7 +183,7 @@ export const TotalsTable = (props: TotalsTableProps) => {
   return (
     <Table
       label={label}
-      columns={columns}
+      columns={props.isSortable ? columns : columns.map((column) => ({ ...column, sort: undefined }))} sort="-seconds" sortParam="totalsSort"
       rows={totals}
       totalRow={totalRow}
       pageSize={pageSize}
@@ -199,7 +208,7 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
   const { broadcasts: texts, fields, onAir } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
   return (
-    <dl className="pairs figures">
+<>    <dl className="pairs figures">
       <DescriptionItem
         name={texts.duration}
         value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
@@ -210,7 +219,10 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
       <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
       <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
     </dl>
-  )
+<ul className="caveats unsure small">
+{totals.stillOpen > 0 && <li><Radio />{texts.stillOpen}</li>}
+{totals.withOnAirWarnings > 0 && <li><TriangleAlert />{onAir.doubtful}</li>}
+</ul></>  )
 }
 
 /** Footnotes that explain how the durations and the vendor's statistics are measured. */

@@ -7,7 +7,8 @@ export interface Bar {
   readonly isHighlighted?: boolean
 }
 
-const maxLabels = 3
+/** A phone shows every second label. */
+const maxLabels = 7
 
 /** Rounds a value up for use as the axis maximum. The result is even, so that the midpoint of the axis is a whole number too. */
 const roundUpAxis = (value: number): number => {
@@ -35,8 +36,8 @@ export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; 
       </ol>
       <div className="x-axis">
         {bars.map(({ key, label }, index) => (
-          <span key={key} className={index % labelStep === Math.floor(labelStep / 2) ? undefined : 'minor'}>
-            {(bars.length <= 7 || index % labelStep === Math.floor(labelStep / 2)) && label}
+          <span key={key} className={Math.floor(index / labelStep) % 2 === 1 ? undefined : 'minor'}>
+            {index % labelStep === Math.floor(labelStep / 2) && label}
           </span>
         ))}
       </div>

@@ -1,4 +1,5 @@
 import { Link } from '@tanstack/react-router'
+import { TriangleAlert, type LucideIcon } from 'lucide-react'
 import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
 import { CopyableText, CopyButton } from './page.js'
@@ -15,6 +16,13 @@ interface BadgeProps {
 export const Badge = ({ tone = 'quiet', title, children }: BadgeProps) => (
   <span className={`badge ${tone}`} title={title}>
     {children}
+  </span>
+)
+
+/** An icon that marks a figure as doubtful. Its tooltip gives the reason. */
+export const Caveat = ({ text, icon: Icon = TriangleAlert }: { readonly text: string; readonly icon?: LucideIcon }) => (
+  <span className="caveat unsure" role="img" aria-label={text} title={text}>
+    <Icon />
   </span>
 )
 

@@ -19,7 +19,7 @@ export const useDebouncedSearch = (input: string) => {
     return () => clearTimeout(timer)
   }, [text])
   const enabled = useHasScope()('rooms:read') && q !== '' && text !== ''
-  const options = { enabled, placeholderData: keepPreviousData, meta: { isOutsidePage: true } }
+  const options = { enabled, placeholderData: keepPreviousData, meta: { skipsNotices: true } }
   const { data, isPlaceholderData } = api.useQuery('get', '/v1/search', { params: { query: { q } } }, options)
   const results = enabled ? data : undefined
   return { found: results, isCurrent: results !== undefined && q === text && !isPlaceholderData && !hasIndexLag(results) }

@@ -56,7 +56,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
           <DescriptionItem
             name={texts.source}
-            value={callback ? history.sender(callback.receivedFrom, callback.command) : source && sources[source]}
+            value={callback ? history.sender(callback) : source && sources[source]}
           />
         </dl>
         <p className="quiet small">{room.timeZoneHint(zoneName)}</p>

@@ -12,6 +12,7 @@ import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js
 import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { ImportedBadge } from '../room/shared.js'
 
 type FeedEvent = Schemas['CloudEvent']
 
@@ -96,7 +97,7 @@ const EventCell = ({ event }: { readonly event: FeedEvent }) => {
     <div className="stack">
       <div className="apart nowrap">
         <div className="feed-event">
-          <span className="quiet">{canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title}</span>
+          <span className="quiet">{canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title} {event.imported && <ImportedBadge />}</span>
           <EventSummary event={described} />
         </div>
         <Button

@@ -9,9 +9,9 @@ const retryIntervalMs = 3_000
 
 const subscribe = (onChange: () => void) => queryClient.getQueryCache().subscribe(notifyManager.batchCalls(onChange))
 
-/** Returns the queries of the current page. The search box and the menu's anomaly count are not part of the page. */
+/** Returns the queries of the current page. A query that handles the marks itself, such as that of the search box, sets `skipsNotices`. */
 const listPageQueries = (): readonly Query[] =>
-  queryClient.getQueryCache().findAll({ type: 'active', predicate: ({ meta }) => !meta?.['isOutsidePage'] })
+  queryClient.getQueryCache().findAll({ type: 'active', predicate: ({ meta }) => !meta?.['skipsNotices'] })
 
 const isIncomplete = ({ state }: Query): boolean => hasIndexLag(state.data)
 const isPageIncomplete = (): boolean => listPageQueries().some(isIncomplete)
@@ -44,7 +44,7 @@ export const CompletenessNotices = () => {
           <Button label={states.retry} onClick={() => refetch(isIncomplete)} />
         </Notice>
       )}
-      {cutoff && <Notice title={texts.expired(formatTime(cutoff))}>{texts.expiredDetail}</Notice>}
+      {cutoff && <Notice title={texts.expired(formatTime(cutoff))} />}
     </>
   )
 }

@@ -2,6 +2,7 @@ import { Link, useLocation, useNavigate } from '@tanstack/react-router'
 import { Search } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { apiClient, type Schemas } from '../api/client.js'
+import { hasIndexLag } from '../api/completeness.js'
 import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
 import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
@@ -43,8 +44,8 @@ export const GlobalSearch = () => {
     }
     const { data } = await apiClient.GET('/v1/search', { params: { query: { q } } })
     const { rooms = [], accounts = [], operations = [] } = data ?? {}
-    if (operations.length > 0) {
-      return navigate({ to: '/operations', search: { operationId: q } })
+    if (operations[0] && (operations[0].operationId === q || rooms.length + accounts.length + operations.length === 1)) {
+      return navigate({ to: '/operations', search: { operationId: operations[0].operationId } })
     }
     if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length === 0)) {
       return navigate({ to: '/rooms/$roomId', params: { roomId: rooms[0]!.roomId } })
@@ -55,6 +56,10 @@ export const GlobalSearch = () => {
     if (isUuid(q) && hasScope('audit:read')) {
       return navigate({ to: '/events/$eventId', params: { eventId: q } })
     }
+    // The list of rooms would be empty, so leave the other suggestions open.
+if (rooms.length === 0 && accounts.length + operations.length > 0) {
+return
+}
     return navigate({ to: '/rooms', search: { q } })
   }
   return (
@@ -79,7 +84,7 @@ export const GlobalSearch = () => {
 }
 
 const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer']; readonly text: string }) => {
-  const { layout, rooms: texts, suggestions, operations: operationTexts, audit } = useUiStrings()
+  const { layout, rooms: texts, suggestions, operations: operationTexts, audit, completeness } = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   const { rooms, accounts, operations } = results
   const hasNoResults = rooms.length + accounts.length + operations.length === 0
@@ -104,7 +109,8 @@ const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer'];
           <span className="quiet">{roomId}</span>
         </li>
       ))}
-      {hasNoResults && (
+      {hasIndexLag(results) && <li className="unsure">{completeness.indexBehind}</li>}
+{hasNoResults && !hasIndexLag(results) && (
         <li className="quiet">
           {isUuid(text) && canAudit ? (
             <Link to="/events/$eventId" params={{ eventId: text }}>

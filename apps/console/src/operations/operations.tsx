@@ -2,7 +2,7 @@ import { ListChecks, type LucideIcon } from 'lucide-react'
 import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
-import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -16,6 +16,7 @@ export const OperationsPage = () => {
   const query = { ...search, limit: 100 } as object
   const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
   const loadMore = useLoadMore(operations)
+  const noMatch = search['requestedBy'] ? texts.noMatchForKey(search['requestedBy']) : texts.noMatch
   const statusOptions = Object.fromEntries(Object.entries(texts.statuses).map(([status, label]) => [status, capitalize(label)]))
   return (
     <Page title={layout.operations} description={texts.description}>
@@ -24,8 +25,10 @@ export const OperationsPage = () => {
         <SelectFilter name="status" label={fields.status} options={statusOptions} />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="requestedBy" label={texts.requestedBy} />
+<TextFilter name="onBehalfOf" label={fields.onBehalfOf} />
         <TextFilter name="since" label={texts.requestedSince} type="time" />
       </FilterBar>
+{search['requestedBy'] && !search['onBehalfOf'] && <PersonOperations filter={{ ...search, requestedBy: undefined, onBehalfOf: search['requestedBy'] }} title={texts.onBehalfOf(search['requestedBy'])} />}
       {!search['status'] && <PendingOperations />}
       <Section title={texts.all}>
         <QueryResult query={operations}>
@@ -33,7 +36,7 @@ export const OperationsPage = () => {
             <OperationsTable
               operations={flattenPages(data)}
               withRoom
-              emptyText={Object.keys(search).length > 0 ? texts.noMatch : texts.emptyForRoom}
+              emptyText={Object.keys(search).length > 0 ? noMatch : texts.emptyForRoom}
               emptyIcon={ListChecks}
               onEnd={loadMore}
               hasMore={operations.hasNextPage}
@@ -69,6 +72,22 @@ const PendingOperations = () => {
   return (
     <Section title={texts.pending} description={texts.pendingDetail} isCard>
       <OperationsTable operations={data.items.toReversed()} withRoom pageSize={5} />
+    </Section>
+  )
+}
+
+/** Lists the operations of one requester, or of one person on whose behalf they were sent. Renders nothing if there are none. */
+export const PersonOperations = ({ title, filter }: { readonly title: string; readonly filter: SearchParams }) => {
+  const query = api.useInfiniteQuery('get', '/v1/operations', { params: { query: filter as object } }, paginationOptions)
+  const loadMore = useLoadMore(query)
+  if (!query.error && !query.data?.pages[0]?.items.length) {
+    return null
+  }
+  return (
+    <Section title={title}>
+      <QueryResult query={query}>
+        {(data) => <OperationsTable operations={flattenPages(data)} withRoom pageSize={10} onEnd={loadMore} hasMore={query.hasNextPage} />}
+      </QueryResult>
     </Section>
   )
 }
@@ -123,7 +142,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       ),
     },
     ...(withRoom ? [{ title: rooms.room, className: 'self-evident', cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
-    { title: fields.status, className: 'corner', cell: (operation) => <Outcome operation={operation} /> },
+    { title: fields.status, className: 'narrow corner', cell: (operation) => <Outcome operation={operation} /> },
     {
       title: texts.requestedBy,
       className: 'text inline',

@@ -1,5 +1,5 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { Link, type LinkProps } from '@tanstack/react-router'
+import { Link } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import { api, apiClient, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
@@ -7,34 +7,33 @@ import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
 import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
-import { Sentence } from '../components/sentence.js'
-import { fromFeedEvent } from '../events/describe-event.js'
+import { markName, Sentence } from '../components/sentence.js'
 import { EventSummary } from '../events/event-summary.js'
-import { useRecentEvents } from '../events/recent-events.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, useFormat, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { AnomaliesStat, CallbacksStat, Stat } from './stats.js'
+import { AnomaliesStat, CallbacksStat, Stat, ViewAll } from './stats.js'
+import { OpenRoomsChart } from './open-rooms.js'
+import { TopHosts } from './top-hosts.js'
+import { getExactTotal } from '../api/completeness.js'
 
 const rowsPerList = 5
-/**
- * The maximum count shown on the overview. Higher counts appear as "99+". This limit must differ from the page size of the paginated lists.
- * Otherwise, a count query and a list query would share a cache entry, although their data has different shapes.
- */
-const countLimit = 99
 const weekMs = 7 * 24 * 3_600_000
+/** The newest few items do not depend on whether old records have expired. */
+const newestItemsMeta = { skipsNotices: true }
 const polling = { refetchInterval: 5_000 }
 
-const formatCount = (page: { readonly items: readonly unknown[]; readonly nextCursor: string | null } | undefined): string | undefined =>
-  page && `${page.items.length}${page.nextCursor === null ? '' : '+'}`
+const formatCount = (page: unknown): string | undefined => getExactTotal(page)?.toLocaleString('en')
 
 /** The home page. It shows live rooms, recent changes, and items that need attention, limited to what the user's scopes allow. */
 export const OverviewPage = () => {
   const { overview: texts, layout, broadcasts } = useUiStrings()
   const hasScope = useHasScope()
-  const [weekAgo] = useState(() => new Date(Date.now() - weekMs).toISOString())
+  const [openedAt] = useState(Date.now)
+  const weekAgo = new Date(openedAt - weekMs).toISOString()
   const failureFilter = { status: 'rejected', since: weekAgo } as const
-  const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: countLimit } } }, polling)
-  const failures = api.useQuery('get', '/v1/operations', { params: { query: { ...failureFilter, limit: countLimit } } }, polling)
+  const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
+  const failures = api.useQuery('get', '/v1/operations', { params: { query: { ...failureFilter, limit: rowsPerList, count: true } } }, polling)
+  const today = useFormat({ dateStyle: 'short' }).format(live.dataUpdatedAt || openedAt)
   const liveLink = { to: '/rooms', search: { status: 'active' } } as const
   const failuresLink = { to: '/operations', search: failureFilter } as const
   return (
@@ -52,25 +51,21 @@ export const OverviewPage = () => {
         />
         {hasScope('admin') && <CallbacksStat />}
       </ul>
+{/* The key moves the periods forward on a page that stays open past midnight. */}
+<div key={today} className="columns uneven"><OpenRoomsChart /><TopHosts /></div>
       <div className="columns">
+        <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
+          <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
+        </Section>
+        <OwnerChanges />
         {hasScope('audit:read') && <OpenAnomalies />}
         <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
           <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
         </Section>
-        <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
-          <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
-        </Section>
-        {hasScope('events:read') && <OwnerChanges />}
       </div>
     </Page>
   )
 }
-
-const ViewAll = (link: Pick<LinkProps, 'to' | 'search'>) => (
-  <Link {...link} className="small">
-    {useUiStrings().viewAll}
-  </Link>
-)
 
 interface Row {
   readonly key: string
@@ -96,9 +91,9 @@ const ShortList = ({ rows, emptyText }: { readonly rows: readonly Row[]; readonl
     </ul>
   )
 
-const TimeAgo = ({ at }: { readonly at: string }) => (
+const TimeAgo = ({ at, prefix }: { readonly at: string; readonly prefix?: string | undefined }) => (
   <span className="quiet">
-    <Time at={at} isRelative />
+    {prefix} <Time at={at} isRelative />
   </span>
 )
 
@@ -120,18 +115,20 @@ const LiveRooms = ({ broadcasts }: { readonly broadcasts: readonly Schemas['Broa
 const OwnerChanges = () => {
   const texts = useUiStrings().overview
   const canAudit = useHasScope()('audit:read')
-  const { query, events } = useRecentEvents({ filter: 'types=OwnerChanged', initialCount: rowsPerList, maxCount: rowsPerList })
-  const rows = events.map((event) => {
-    const summary = <EventSummary event={fromFeedEvent(event)} />
+  const query = api.useQuery('get', '/v1/owner-changes', { params: { query: { limit: rowsPerList } } }, { ...polling, meta: newestItemsMeta })
+  const rows = (query.data?.items ?? []).map((change) => {
+    const { eventId, roomId, roomName, life, at, from, to, since, actor, source, requestedBy } = change
+    const event = { type: 'OwnerChanged', data: { from: from ?? undefined, to, requestedBy }, actor, source }
+    const summary = since === null ? <Sentence text={texts.unreportedChange(markName(to))} /> : <EventSummary event={event} />
     return {
-      key: event.id,
-      title: canAudit ? <EventLink eventId={event.id}>{summary}</EventLink> : summary,
-      detail: <RoomLink roomId={event.subject} life={event.life} />,
-      aside: <TimeAgo at={event.time} />,
+      key: `${eventId} ${change.link}`,
+      title: canAudit ? <EventLink eventId={eventId}>{summary}</EventLink> : summary,
+      detail: <RoomLink roomId={roomId} life={life}>{roomName || roomId}</RoomLink>,
+      aside: <TimeAgo at={at} prefix={since === null ? texts.found : undefined} />,
     }
   })
   return (
-    <Section title={texts.ownerChanges} actions={<ViewAll to="/feed" search={{ types: 'OwnerChanged' }} />}>
+    <Section title={texts.ownerChanges} actions={canAudit && <ViewAll to="/audit/owner-changes" />}>
       <QueryResult query={query}>{() => <ShortList rows={rows} emptyText={texts.noOwnerChanges} />}</QueryResult>
     </Section>
   )
@@ -148,6 +145,7 @@ const OpenAnomalies = () => {
     enabled: count !== undefined,
     placeholderData: keepPreviousData,
     refetchOnWindowFocus: false,
+meta: newestItemsMeta,
   })
   const toRow = (anomaly: Schemas['AnomaliesItem']): Row => ({
     key: getAnomalyKey(anomaly),

@@ -67,3 +67,9 @@ export const CallbacksStat = () => {
   const value = state && <span className={`dot ${callbackTones[state]}`}>{texts.callbackStates[state]}</span>
   return <Stat to="/callbacks" label={layout.callbacks} value={value} detail={detail} />
 }
+
+export const ViewAll = (link: Pick<LinkProps, 'to' | 'search'>) => (
+  <Link {...link} className="small">
+    {useUiStrings().viewAll}
+  </Link>
+)

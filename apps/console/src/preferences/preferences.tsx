@@ -54,7 +54,7 @@ const formats = new Map<string, Intl.DateTimeFormat>()
  * Returns a formatter for the user's language and time zone. Formatters are cached, because creating one costs more than
  * rendering a table row.
  */
-const useFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => {
+export const useFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => {
   const { language, zone } = usePreferences()
   const key = JSON.stringify([language, zone, options])
   const format = formats.get(key) ?? new Intl.DateTimeFormat(toLocale(language), { ...options, timeZone: toIntlTimeZone(zone) })

@@ -28,7 +28,7 @@ const Evidence = ({ eventId }: { readonly eventId: string }) => {
     <QueryResult query={useStoredEvent(eventId)}>
       {(event) => (
         <>
-          {event.callback && <span className="line quiet">{texts.sender(event.callback.receivedFrom, event.callback.command)}</span>}
+          {event.callback && <span className="line quiet">{texts.sender(event.callback)}</span>}
           <StoredEventJson event={event} />
         </>
       )}

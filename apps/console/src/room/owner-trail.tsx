@@ -4,7 +4,7 @@ import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, usePointInTimeParams, useSelectedLife, ActorLabel, type RoomSectionProps } from './shared.js'
+import { TimeOrRange, wasRecordedLate, usePointInTimeParams, useSelectedLife, ActorLabel, ImportedBadge, type RoomSectionProps } from './shared.js'
 import { BroadcastPicker } from './broadcast-picker.js'
 import { EvidenceLinks } from './evidence-links.js'
 import { OwnerTimeline } from './owner-timeline.js'
@@ -93,14 +93,15 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
     {
       title: texts.evidence,
       cell: (owner) => {
-        const { link, late, since, recordedAt, source, timeSource } = owner
+        const { link, late, since, recordedAt, source, timeSource, imported } = owner
         return (
           <>
             <span className="row">
               {followsGap(owner) && <Badge tone="warn">{rooms.flags.gap}</Badge>}
               {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
               {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
-              {link !== 'inferred' && sources[source]}
+              {link !== 'inferred' && !imported && sources[source]}
+{imported && <ImportedBadge />}
             </span>
             {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
             {wasRecordedLate(since, recordedAt) && (

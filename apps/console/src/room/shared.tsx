@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
-import { AccountLink, Id } from '../components/inline.js'
+import { AccountLink, Badge, Id } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
 import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
@@ -32,6 +32,12 @@ export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeO
 /** Returns whether an event was recorded more than two seconds after it occurred. */
 export const wasRecordedLate = (occurredAt: string | null, recordedAt: string): boolean =>
   occurredAt !== null && Date.parse(recordedAt) - Date.parse(occurredAt) > 2_000
+
+/** Marks a fact that came from a file instead of from the vendor. */
+export const ImportedBadge = () => {
+  const { sources, importedDetail } = useUiStrings()
+  return <Badge title={importedDetail}>{sources.imported}</Badge>
+}
 
 interface ActorLabelProps {
   readonly actor: Schemas['Actor']

@@ -2,6 +2,7 @@ import { DoorOpen, Download, Plus, SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { CreateRoomDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
+import { getExactTotal } from '../api/completeness.js'
 import { flattenPages, loadAllPages, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { downloadCsv } from '../components/download.js'
@@ -22,6 +23,7 @@ export const RoomsPage = () => {
   const [isCreating, setCreating] = useState(false)
   const canCommand = useHasScope()('rooms:command')
   const loadMore = useLoadMore(rooms)
+  const total = getExactTotal(rooms.data)
   const isFiltered = Object.keys(search).some((name) => name !== 'sort')
   const save = async () => {
     const all = (await loadAllPages(rooms))?.map((room) => ({ ...room, roomName: room.info.roomName }))
@@ -54,7 +56,7 @@ export const RoomsPage = () => {
           return (
             <div className="stack">
               <p className="apart quiet small">
-                <span aria-live="polite">{texts.roomCount(items.length, rooms.hasNextPage)}</span>
+                <span aria-live="polite">{texts.roomCount(total ?? items.length, total === undefined)}</span>
                 {changed > 0 && <Button label={texts.refreshList(changed)} onClick={update} />}
                 <Button kind="plain" icon={Download} label={csvLabel} onClick={() => void save()} />
               </p>
@@ -103,10 +105,10 @@ const RoomsTable = ({ rooms, ...paging }: { readonly rooms: readonly Room[]; rea
       sort: 'roomId',
       cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} />,
     },
-    { title: fields.owner, className: 'when self-evident', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
+    { title: fields.owner, className: 'account self-evident', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
     {
       title: fields.status,
-      className: 'status corner',
+      className: 'narrow corner',
       cell: ({ status, flags, pendingOperations }) => (
         <span className="row">
           <Badge tone={status === 'active' ? 'good' : 'quiet'}>{texts.statuses[status]}</Badge>

@@ -18,7 +18,7 @@ const noRoomIds: ReadonlySet<string> = new Set()
  * removed from it, or moved within it. These changes are applied only when `update` is called, so that rows never shift under the pointer.
  */
 export const useRooms = (search: SearchParams) => {
-  const query = { ...search, limit: 100 } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>
+  const query = { ...search, limit: 100, count: true } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>
   const init = { params: { query } }
   const rooms = api.useInfiniteQuery('get', '/v1/rooms', init, { ...paginationOptions, placeholderData: keepPreviousData })
   return { rooms, ...useLiveRooms(['get', '/v1/rooms', init]) }

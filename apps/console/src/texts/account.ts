@@ -16,10 +16,11 @@ export const accountTexts = {
     ],
     summary: ['Summary', '概况'],
     lastWeek: ['Previous calendar week', '上一自然周'],
+    activity: ['View activity', '查看操作记录'],
     views: ['Views', '视图'],
     eventsTab: ['Events', '事件'],
     events: ['Events that mention this account', '提到此账号的事件'],
-    noEvents: ['No events mention this account.', '没有事件提到此账号。'],
+    noEvents: ['No event names this account as an owner, an admin, or the actor.', '没有事件以此账号为房主、管理员或操作人。'],
     truncated: (count: number) => [
       `Showing the first ${count} events. Download an export to get all of them.`,
       `仅显示前 ${formatNumber(count)} 个，导出文件中有全部。`,

@@ -34,11 +34,7 @@ export const commonTexts = {
       '事件没有丢失。索引更新完成后即可查看列表和合计。',
     ],
     waiting: ['Waiting for the index…', '正在等待索引…'],
-    expired: (before: string) => [`Records from before ${before} have expired`, `${before} 之前的记录已过期`],
-    expiredDetail: [
-      'The retention policy has removed older data, so lists and totals for that time may be incomplete.',
-      '保留策略已清除更早的数据，因此那段时间的列表和合计可能不完整。',
-    ],
+    expired: (before: string) => [`Records from before ${before} have expired under the retention policy, so results for that time may be incomplete.`, `${before} 之前的记录已按保留策略过期，那段时间的结果可能不完整。`],
   },
   rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
   printIncomplete: (rows: number) => [

@@ -19,7 +19,7 @@ export const layoutTexts = {
     skipToContent: ['Skip to content', '跳到正文'],
     mainMenu: ['Main menu', '主菜单'],
     search: ['Find anything', '全局查找'],
-    searchPlaceholder: ['Room, owner, or ID', '房间、房主或 ID'],
+    searchPlaceholder: ['Room, person, or ID', '房间、人员或 ID'],
     accountSummary: (rooms: number) => [
       rooms === 0 ? 'account' : `account, owns ${pluralize(rooms, 'room', 'rooms')}`,
       rooms === 0 ? '账号' : `账号，现有 ${formatNumber(rooms)} 个房间`,

@@ -1,6 +1,17 @@
+import { formatNumber, pluralize } from './format.js'
+
 export const overviewTexts = {
   overview: {
     description: ['Current activity and anything that needs your attention.', '当前的动态，以及需要您关注的事项。'],
+    openRooms: ['Open rooms', '开放的房间'],
+    today: ['Today', '今天'],
+    peak: ['Peak', '峰值'],
+    started: ['Started', '开播数'],
+    peakSummary: (rooms: number, at: string) => [`Peak: ${pluralize(rooms, 'room', 'rooms')} at once (${at})`, `峰值：同时开放 ${formatNumber(rooms)} 个房间（${at}）`],
+    found: ['found', '发现于'],
+    topHosts: ['Top hosts', '主播排行'],
+    topHostsDetail: ['Gift coins, last 30 days', '最近 30 天的礼物金币'],
+    unreportedChange: (owner: string) => [`${owner} became the owner, but no callback reported it.`, `${owner} 成为了房主，但没有回调上报。`],
     liveNow: ['Live now', '正在直播'],
     liveDetail: ['Rooms that are open now', '此刻开放的房间'],
     noneLive: ['No rooms are live.', '没有正在直播的房间。'],
