@@ -1,10 +1,12 @@
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useState } from 'react'
-import { api, apiClient, type Schemas } from '../api/client.js'
+import { Link } from '@tanstack/react-router'
+import { useEffect, useState } from 'react'
+import { api, apiClient, toProblem, type Schemas } from '../api/client.js'
 import { Checkbox, Dialog, Field, Form, SubmitButton } from '../components/form.js'
-import { RoomLink } from '../components/inline.js'
+import { AccountLink, RoomLink } from '../components/inline.js'
 import { Button, ErrorNotice, Notice, QueryResult } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { ErasureReceipt, RemainingSteps, useErasure } from '../privacy/erasure-receipt.js'
 
 type Erasure = Schemas['ErasureAnswer']
 type MentionPolicy = Schemas['ErasureBody']['mentions']
@@ -26,18 +28,12 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   const {
     account: { erasure: texts },
     commands,
+legalHolds,
     cancel,
   } = useUiStrings()
-  const queryClient = useQueryClient()
   const [mentions, setMentions] = useState<MentionPolicy>()
   const [confirmation, setConfirmation] = useState('')
-  const erasure = api.useMutation('post', '/v1/erasures', {
-    // Clear the account's cached events instead of refetching them. A refetch would write the erased account ID to the access log.
-    onSuccess: () => {
-      queryClient.setQueryData(['events of', account], [])
-      void queryClient.invalidateQueries({ queryKey: ['get'] })
-    },
-  })
+  const erasure = api.useMutation('post', '/v1/erasures')
   const preview = useQuery({
     queryKey: ['erasure preview', account, mentions],
     queryFn: () => fetchDryRun(account, mentions),
@@ -50,7 +46,19 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   if (erasure.data) {
     return (
       <Dialog title={title} onClose={onClose}>
-        <ErasureResult erasure={erasure.data} />
+        <ErasureResult account={account} erasureId={erasure.data.erasureId!} />
+      </Dialog>
+    )
+  }
+
+  const { holdIds } = toProblem(erasure.error ?? preview.error) as { readonly holdIds?: readonly string[] }
+  if (holdIds) {
+    return (
+      <Dialog title={title} onClose={onClose}>
+        <Notice role="alert" title={legalHolds.blocksErasure}>
+          {legalHolds.blocksErasureDetail}
+        </Notice>
+        <Link className="button" to="/audit/legal-holds" search={{ holdIds: holdIds.join(',') }}>{legalHolds.viewBlocking(holdIds.length)}</Link>
       </Dialog>
     )
   }
@@ -60,7 +68,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   return (
     <Dialog title={title} onClose={onClose}>
       <QueryResult query={preview}>{(dryRun) => <DryRun dryRun={dryRun} policy={mentions} onPolicyChange={setMentions} />}</QueryResult>
-      <Form onSubmit={(read) => canErase && erasure.mutate({ body: { account, mentions, reason: read('reason') } })}>
+      <Form onSubmit={(read) => canErase && erasure.mutate({ headers: { Prefer: 'respond-async' }, body: { account, mentions, reason: read('reason') } })}>
         <Field
           label={texts.reason}
           name="reason"
@@ -84,21 +92,18 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   )
 }
 
-/** Shows the outcome of an erasure. If the erasure is still running, polls until it is done. */
-const ErasureResult = ({ erasure }: { readonly erasure: Erasure }) => {
-  const texts = useUiStrings().account.erasure
-  const { data: latest = erasure } = api.useQuery(
-    'get',
-    '/v1/erasures/{erasureId}',
-    { params: { path: { erasureId: erasure.erasureId! } } },
-    { enabled: erasure.status === 'running', refetchInterval: ({ state }) => state.data?.status !== 'done' && 2_000 },
-  )
-  return (
-    <>
-      <div role="status">{latest.status === 'running' ? <Notice title={texts.running} /> : <Notice tone="good" title={texts.done} />}</div>
-      <RemainingSteps erasure={latest} />
-    </>
-  )
+/** Shows the erasure's progress and receipt, and removes the account from the page once the erasure is done. */
+const ErasureResult = ({ account, erasureId }: { readonly account: string; readonly erasureId: string }) => {
+  const queryClient = useQueryClient()
+  const status = useErasure(erasureId).data?.status
+  useEffect(() => {
+    // Clear the account's cached events instead of refetching them. A refetch would write the erased account ID to the access log.
+    queryClient.setQueryData(['events of', account], [])
+    if (status === 'done') {
+      void queryClient.invalidateQueries({ queryKey: ['get'], predicate: ({ queryKey }) => queryKey[1] !== '/v1/erasures/{erasureId}' })
+    }
+  }, [status, account, queryClient])
+  return <ErasureReceipt erasureId={erasureId} />
 }
 
 interface DryRunProps {
@@ -109,8 +114,8 @@ interface DryRunProps {
 }
 
 const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
-  const texts = useUiStrings().account.erasure
-  const { events, rooms, mentions, blockers = [] } = dryRun
+  const { account: { erasure: texts }, erasures } = useUiStrings()
+  const { events, rooms, mentions, similarAccounts = [], blockers = [] } = dryRun
   return (
     <>
       <Notice tone="bad" title={texts.preview(events, rooms)}>
@@ -149,29 +154,11 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
           />
         </div>
       )}
-      <RemainingSteps erasure={dryRun} />
+{similarAccounts.length > 0 && (
+<Notice tone="warn" title={erasures.similarAccounts}>{erasures.similarAccountsDetail}
+<span className="row">{similarAccounts.map((account) => <AccountLink key={account} account={account} />)}</span></Notice>
+)}
+<RemainingSteps remaining={dryRun.remaining} />
     </>
-  )
-}
-
-/** Lists the manual steps that follow an erasure. The steps are always in English, and stay collapsed until the erasure starts. */
-const RemainingSteps = ({ erasure: { remaining, status } }: { readonly erasure: Pick<Erasure, 'remaining' | 'status'> }) => {
-  const texts = useUiStrings().account.erasure
-  const hasStarted = status === 'running' || status === 'done'
-  return (
-    <div>
-      <h3>{texts.remaining}</h3>
-      {!hasStarted && <p className="quiet small">{texts.backups}</p>}
-      <details open={hasStarted}>
-        <summary>{texts.operatorSteps(remaining.length)}</summary>
-        <ul className="bullets quiet small" lang="en">
-          {remaining.map((step) => (
-            <li key={step}>
-              {step.split('`').map((part, index) => (index % 2 === 1 ? <code key={`${index} ${part}`}>{part}</code> : part))}
-            </li>
-          ))}
-        </ul>
-      </details>
-    </div>
   )
 }

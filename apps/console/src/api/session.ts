@@ -3,7 +3,7 @@ import { useEffect } from 'react'
 import type { OperationResult } from '#client'
 import { api, apiClient } from './client.js'
 
-export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin'
+export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'audit:hold' | 'admin'
 
 export type Session = OperationResult<'getSession'>
 

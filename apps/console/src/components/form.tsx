@@ -2,7 +2,7 @@ import { X } from 'lucide-react'
 import { useId, useLayoutEffect, useRef, type ComponentProps, type ReactNode } from 'react'
 import { createPortal } from 'react-dom'
 import { useUiStrings } from '../preferences/preferences.js'
-import { Button } from './page.js'
+import { Button, ErrorNotice } from './page.js'
 
 /** Returns the trimmed value of a form field. */
 export type FieldReader = (name: string) => string
@@ -109,3 +109,24 @@ export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps
     {label}
   </button>
 )
+
+interface ReasonAndSubmitProps extends Pick<SubmitButtonProps, 'label' | 'isDangerous'> {
+  readonly error: unknown
+  readonly isPending: boolean
+  readonly onCancel: () => void
+}
+
+/** The end of a dialog's form for an action that is recorded with a reason: the field `reason`, any error, and the buttons. */
+export const ReasonAndSubmit = ({ error, isPending, onCancel, ...submit }: ReasonAndSubmitProps) => {
+  const { fields, cancel } = useUiStrings()
+  return (
+    <>
+      <Field label={fields.reason} name="reason" required maxLength={500} />
+      <ErrorNotice error={error} />
+      <div className="row">
+        <SubmitButton {...submit} disabled={isPending} />
+        <Button label={cancel} onClick={onCancel} />
+      </div>
+    </>
+  )
+}

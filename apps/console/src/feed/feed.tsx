@@ -1,7 +1,7 @@
-import { useQueryClient } from '@tanstack/react-query'
 import { Braces, Pause, Play, Rss } from 'lucide-react'
 import { useState } from 'react'
 import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
+import { useRefetchAndClose } from '../api/refetch.js'
 import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Dialog, Field, Form } from '../components/form.js'
@@ -194,20 +194,9 @@ interface ConsumerDialogProps {
   readonly onClose: () => void
 }
 
-/** Returns mutation options that refetch the consumer list and close the dialog on success. */
-const useRefetchAndClose = (onClose: () => void) => {
-  const queryClient = useQueryClient()
-  return {
-    onSuccess: () => {
-      void queryClient.invalidateQueries({ queryKey: ['get', '/v1/consumers'] })
-      onClose()
-    },
-  }
-}
-
 const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed } = useUiStrings()
-  const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose(onClose))
+  const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose('/v1/consumers', onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
       <Form onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
@@ -223,7 +212,7 @@ const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
 
 const DeleteDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed, cancel } = useUiStrings()
-  const { mutate, error } = api.useMutation('delete', '/v1/consumers/{name}', useRefetchAndClose(onClose))
+  const { mutate, error } = api.useMutation('delete', '/v1/consumers/{name}', useRefetchAndClose('/v1/consumers', onClose))
   return (
     <Dialog title={feed.delete} onClose={onClose}>
       <p>{feed.deleteDetail(name)}</p>

@@ -75,7 +75,7 @@ const CredentialTester = () => {
   )
 }
 
-const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin'] as const satisfies readonly Scope[]
+const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'audit:hold', 'admin'] as const satisfies readonly Scope[]
 
 const toHex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 

@@ -56,7 +56,6 @@ export const accountTexts = {
       ],
       mentionsDetail: ['These matches may be coincidences. Check them before you replace them.', '这些匹配可能只是巧合，替换前请先核对。'],
       replaceMentions: ['Replace these mentions too', '同时替换这些提及'],
-      remaining: ['What the erasure does not cover', '抹除不包括的内容'],
       effect: [
         'A pseudonym replaces the account in every event. The events, their times, and the totals are kept.',
         '所有事件中的此账号都会被化名替换。事件本身、时间和各项合计会保留。',

@@ -25,6 +25,7 @@ export const keysPageTexts = {
       'rooms:command': ['Create, edit, and destroy rooms', '创建、更改和解散房间'],
       'events:read': ['Read the feed and manage webhooks', '读取事件流，管理 Webhook'],
       'audit:read': ['Read exports, proofs, and the access log', '读取导出文件、证明和访问日志'],
+      'audit:hold': ['Place and release legal holds', '设置和解除法律保全'],
       admin: ['Manage callbacks, health, and keys', '管理回调、运行状况和密钥'],
     },
     secret: ['Secret (shown only once)', '密钥（仅显示一次）'],

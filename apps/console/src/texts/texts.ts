@@ -11,6 +11,7 @@ import { layoutTexts } from './layout.js'
 import { onAirTexts } from './on-air.js'
 import { operationsPageTexts } from './operations.js'
 import { overviewTexts } from './overview.js'
+import { privacyTexts } from './privacy.js'
 import { roomTexts } from './room.js'
 import { roomsPageTexts } from './rooms.js'
 import { webhooksPageTexts } from './webhooks.js'
@@ -30,6 +31,7 @@ const translations = {
   ...onAirTexts,
   ...operationsPageTexts,
   ...overviewTexts,
+  ...privacyTexts,
   ...roomTexts,
   ...roomsPageTexts,
   ...webhooksPageTexts,

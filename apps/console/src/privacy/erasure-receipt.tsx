@@ -1,0 +1,93 @@
+import { Download } from 'lucide-react'
+import { api, type Schemas } from '../api/client.js'
+import { downloadText } from '../components/download.js'
+import { DescriptionItem } from '../components/inline.js'
+import { Button, CopyableText, Notice, QueryResult } from '../components/page.js'
+import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { formatNumber } from '../texts/format.js'
+
+type Erasure = Schemas['Erasure']
+
+/** Fetches an erasure, and polls until it is done. */
+export const useErasure = (erasureId: string) =>
+  api.useQuery('get', '/v1/erasures/{erasureId}', { params: { path: { erasureId } } }, { refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000 })
+
+/** Shows an erasure's progress, and then its receipt. Like the ledger, the receipt does not name the account. */
+export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) => (
+  <QueryResult query={useErasure(erasureId)}>{(erasure) => <Receipt erasure={erasure} />}</QueryResult>
+)
+
+const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
+  const { erasures: texts, account, operations, fields, actor } = useUiStrings()
+  const formatTime = useTimeFormat()
+  const { erasureId, status, requestedAt, requestedBy, reason, events, rooms, mentions, remaining } = erasure
+  const listDetails = (time: string) => [
+    { name: operations.requested, value: time },
+    { name: operations.requestedBy, value: actor.requester(requestedBy) },
+    { name: fields.reason, value: reason ?? '–' },
+    { name: texts.extent, value: texts.counts(events, rooms) },
+    { name: texts.keptMentions, value: mentions ? formatNumber(mentions.kept) : '–' },
+  ]
+  const download = () => {
+    const details = [{ name: texts.id, value: erasureId }, { name: fields.status, value: texts.statuses[status] }, ...listDetails(requestedAt)]
+    const steps = [...Object.values(texts.steps), ...remaining].map((step) => `- ${step}`)
+    const lines = [texts.receipt, '', ...details.map(({ name, value }) => `${name}: ${value}`), '', texts.yourSteps, ...steps, '']
+    downloadText(`erasure-receipt-${erasureId}.txt`, 'text/plain', lines.join('\r\n'))
+  }
+  return (
+    <>
+      <div role="status">
+        {status === 'running' ? <Notice title={account.erasure.running} /> : <Notice tone="good" title={account.erasure.done} />}
+      </div>
+      {status === 'running' && <ErasureProgress progress={erasure.progress} />}
+      <dl className="properties">
+        <DescriptionItem name={texts.id} value={<CopyableText text={erasureId} />} />
+        {listDetails(formatTime(requestedAt)).map((detail) => (
+          <DescriptionItem key={detail.name} {...detail} />
+        ))}
+      </dl>
+      <RemainingSteps remaining={remaining} />
+      <p>
+        <Button kind="main" icon={Download} label={texts.downloadReceipt} disabled={status !== 'done'} onClick={download} />
+      </p>
+    </>
+  )
+}
+
+export const ErasureProgress = ({ progress }: Pick<Erasure, 'progress'>) => {
+  const texts = useUiStrings().erasures
+  const label = progress ? texts.phases[progress.phase] : texts.statuses.running
+  const done = progress?.done ?? undefined
+  return (
+    <label>
+      {label} {progress && done !== undefined && `(${formatNumber(done)} / ${formatNumber(progress.total)})`}
+      <progress max={progress?.total} value={done} />
+    </label>
+  )
+}
+
+/** Lists the manual steps that follow an erasure. The operator's steps come from the service, and are always in English. */
+export const RemainingSteps = ({ remaining }: Pick<Erasure, 'remaining'>) => {
+  const { erasures: texts, account } = useUiStrings()
+  return (
+    <div className="stack">
+      <h3>{texts.yourSteps}</h3>
+      <ul className="bullets small">
+        {Object.values(texts.steps).map((step) => (
+          <li key={step}>{step}</li>
+        ))}
+      </ul>
+      <p className="quiet small">{account.erasure.backups}</p>
+      <details>
+        <summary>{account.erasure.operatorSteps(remaining.length)}</summary>
+        <ul className="bullets quiet small" lang="en">
+          {remaining.map((step) => (
+            <li key={step}>
+              {step.split('`').map((part, index) => (index % 2 === 1 ? <code key={`${index} ${part}`}>{part}</code> : part))}
+            </li>
+          ))}
+        </ul>
+      </details>
+    </div>
+  )
+}

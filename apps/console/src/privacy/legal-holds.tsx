@@ -1,0 +1,114 @@
+import { Plus, Scale } from 'lucide-react'
+import { useState } from 'react'
+import type { OperationResult } from '#client'
+import { api } from '../api/client.js'
+import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
+import { useRefetchAndClose } from '../api/refetch.js'
+import { useHasScope } from '../api/session.js'
+import { AuditLayout } from '../audit/audit-layout.js'
+import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
+import { Dialog, Form, ReasonAndSubmit, Select } from '../components/form.js'
+import { AccountWithAvatar, Badge, Id, RoomLink } from '../components/inline.js'
+import { Button, QueryResult, Section } from '../components/page.js'
+import { IdField } from '../components/pickers.js'
+import { Table, type TableColumn } from '../components/table.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+
+type LegalHold = OperationResult<'listLegalHolds'>['items'][number]
+
+/** Lists the legal holds, and lets the user place and release them. `?holdIds=` limits the list to the holds that block an erasure. */
+export const LegalHoldsPage = () => {
+  const { legalHolds: texts, fields, actor } = useUiStrings()
+  const hasScope = useHasScope()
+  const canManage = hasScope('audit:hold') || hasScope('admin')
+  const [{ active, holdIds }] = useFilters()
+  const [isPlacing, setPlacing] = useState(false)
+  const [holdToRelease, setHoldToRelease] = useState<LegalHold>()
+  const params = { query: { active: active ? active === 'true' : undefined, limit: 500 } }
+  const query = api.useInfiniteQuery('get', '/v1/legal-holds', { params }, paginationOptions)
+  useLoadEveryPage(query)
+  const columns: readonly TableColumn<LegalHold>[] = [
+    { title: texts.covers, className: 'account', cell: (hold) => <HoldSubject hold={hold} /> },
+    { title: fields.reason, className: 'text', cell: ({ reason, holdId }) => <>{reason ?? '–'}<span className="line quiet"><Id value={holdId} /></span></> },
+    {
+      title: fields.status,
+      className: 'narrow corner',
+      cell: ({ releasedAt }) => (releasedAt ? <Badge>{texts.statuses.false}</Badge> : <Badge tone="busy">{texts.statuses.true}</Badge>),
+    },
+    { title: texts.placed, className: 'when', cell: ({ placedAt, placedBy }) => <><Time at={placedAt} /><span className="line quiet">{actor.requester(placedBy)}</span></> },
+    {
+      title: texts.release,
+      className: 'when',
+      cell: (hold) =>
+        hold.releasedAt ? (
+          <>
+            <Time at={hold.releasedAt} />
+            {hold.releasedBy && <span className="line quiet">{actor.requester(hold.releasedBy)}</span>}
+            {hold.releaseReason && <q className="line">{hold.releaseReason}</q>}
+          </>
+        ) : (
+          canManage && <Button label={texts.release} onClick={() => setHoldToRelease(hold)} />
+        ),
+    },
+  ]
+  return (
+    <AuditLayout>
+      <Section title={texts.title} description={texts.description} actions={canManage && <Button kind="main" icon={Plus} label={texts.place} onClick={() => setPlacing(true)} />}>
+        <FilterBar>
+          <SelectFilter name="active" label={fields.status} options={texts.statuses} />
+        </FilterBar>
+        <QueryResult query={query}>
+          {(data) => (
+            <Table label={texts.title} columns={columns} rows={flattenPages(data).filter(({ holdId }) => holdIds?.split(',').includes(holdId) ?? true)} keyOf={({ holdId }) => holdId} pageSize={20} emptyText={texts.empty} emptyIcon={Scale} />
+          )}
+        </QueryResult>
+      </Section>
+      {isPlacing && <PlaceHoldDialog onClose={() => setPlacing(false)} />}
+      {holdToRelease && <ReleaseHoldDialog hold={holdToRelease} onClose={() => setHoldToRelease(undefined)} />}
+    </AuditLayout>
+  )
+}
+
+const HoldSubject = ({ hold: { roomId, account } }: { readonly hold: LegalHold }) => {
+  const { kinds } = useUiStrings().legalHolds
+  const canReadRooms = useHasScope()('rooms:read')
+  const link = roomId ? <RoomLink roomId={roomId} /> : <AccountWithAvatar account={account} />
+  return (
+    <>
+      {canReadRooms ? link : <Id value={roomId ?? account ?? ''} />}
+      <span className="line quiet">{roomId ? kinds.roomId : kinds.account}</span>
+    </>
+  )
+}
+
+const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) => {
+  const texts = useUiStrings().legalHolds
+  const [kind, setKind] = useState<'roomId' | 'account'>('roomId')
+  const { mutate, error, isPending } = api.useMutation('post', '/v1/legal-holds', useRefetchAndClose('/v1/legal-holds', onClose))
+  return (
+    <Dialog title={texts.place} onClose={onClose}>
+      <Form onSubmit={(read) => mutate({ body: { [kind]: read(kind), reason: read('reason') } })}>
+        <label>
+          {texts.covers}
+          <Select options={texts.kinds} value={kind} onChange={({ target }) => setKind(target.value as typeof kind)} />
+        </label>
+        <p className="quiet small">{texts.details[kind]}</p>
+        <IdField key={kind} suggest={kind === 'roomId' ? 'rooms' : 'accounts'} label={texts.kinds[kind]} name={kind} required />
+        <ReasonAndSubmit label={texts.place} error={error} isPending={isPending} onCancel={onClose} />
+      </Form>
+    </Dialog>
+  )
+}
+
+const ReleaseHoldDialog = ({ hold: { holdId, roomId, account }, onClose }: { readonly hold: LegalHold; readonly onClose: () => void }) => {
+  const texts = useUiStrings().legalHolds
+  const { mutate, error, isPending } = api.useMutation('post', '/v1/legal-holds/{holdId}/release', useRefetchAndClose('/v1/legal-holds', onClose))
+  return (
+    <Dialog title={texts.releaseTitle} onClose={onClose}>
+      <p>{texts.releaseDetail(roomId ?? account ?? '')}</p>
+      <Form onSubmit={(read) => mutate({ params: { path: { holdId } }, body: { reason: read('reason') } })}>
+        <ReasonAndSubmit label={texts.releaseTitle} error={error} isPending={isPending} onCancel={onClose} isDangerous />
+      </Form>
+    </Dialog>
+  )
+}
