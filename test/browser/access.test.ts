@@ -37,7 +37,7 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
       const deniedUrls = recordDenials(page)
       expect(await readMenuLinks(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
       await page.getByRole('region', { name: 'Failed operations' }).waitFor()
-      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Failed operations', 'Live now'])
+      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Open rooms', 'Top hosts', 'Live now', 'Recent owner changes', 'Failed operations'])
       await page.getByRole('link', { name: 'Seen by few' }).click()
       await page.getByText('The owner is anna.').waitFor()
       await page.getByRole('region', { name: 'History' }).getByText('Room created').waitFor()

@@ -95,7 +95,7 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
       await page.getByText('Time on airat least 40 min').waitFor()
       const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Pay statement' }).click()])
 
-      const query = `by=owner-day&from=${day}&to=${nextDay}&zone=UTC&minSeconds=1800&format=csv`
+      const query = `by=owner-day&from=${day}&to=${nextDay}&zone=UTC&minSeconds=1800&format=csv&wholeSeconds=true`
       const { text } = await setup.world.api('get', `/v1/broadcasts/summary?${query}`).expect(200)
       expect(text.trim().split('\r\n')).toHaveLength(1 + 3)
       expect(await readFile(await download.path(), 'utf8')).toBe(`\uFEFF${text}`)

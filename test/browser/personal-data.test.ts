@@ -12,6 +12,7 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await create('gone', { owner: 'frank' }).set('Prefer', 'wait=10').expect(200)
       await destroy('gone').set('Prefer', 'wait=10').expect(200)
       await create('talk', { owner: 'gina', roomName: 'A frank talk' }).set('Prefer', 'wait=10').expect(200)
+await create('other', { owner: 'frank_2' }).set('Prefer', 'wait=10').expect(200)
     })
 
     const openDialog = async (account: string) => {
@@ -39,12 +40,31 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       expect(await getSubmitButton(page).isDisabled()).toBe(true)
     })
 
+it('blocks an erasure with a legal hold until the hold is released', async () => {
+const holdsPage = await openConsole(setup.browser, setup.world, '/audit/legal-holds')
+await holdsPage.getByRole('button', { name: 'Place hold' }).click()
+await holdsPage.getByLabel('Applies to').selectOption('Account')
+await holdsPage.getByRole('textbox', { name: 'Account' }).fill('frank')
+await holdsPage.getByLabel('Reason').fill('Case 12')
+await getSubmitButton(holdsPage).click()
+await holdsPage.getByRole('row', { name: /frank.*Case 12.*Active/ }).waitFor()
+await expectAccessible(holdsPage)
+
+const { page, dialog } = await openDialog('frank')
+await dialog.getByRole('link', { name: 'View 1 hold' }).click()
+await page.getByRole('button', { name: 'Release' }).click()
+await page.getByLabel('Reason').fill('Settled')
+await getSubmitButton(page).click()
+await page.getByRole('row', { name: /Case 12.*Released.*Settled/ }).waitFor()
+})
+
     it('previews where the account is mentioned, and erases it only after the user types its ID and clicks the submit button', async () => {
       const { getRoom } = createRoomSteps(setup.world)
       const { page, dialog } = await openDialog('frank')
       const erasures: string[] = []
       page.on('request', (request) => request.url().endsWith('/v1/erasures') && erasures.push(request.postData()!))
       await dialog.getByText(/appears in \d+ events in \d rooms?\./).waitFor()
+await dialog.getByRole('link', { name: 'frank_2' }).waitFor()
       await dialog.getByText('A frank talk').first().waitFor()
       await dialog.getByRole('paragraph').filter({ hasText: 'Backups made before' }).waitFor()
       await dialog.getByText('steps for the operator').click()
@@ -63,6 +83,18 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
       expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', reason: 'The final reason' }])
       expect([(await getRoom('gone')).owner, (await getRoom('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
+})
+
+it('lists the erasure, and downloads a receipt that does not name the account', async () => {
+const [{ erasureId }] = (await setup.world.api('get', '/v1/erasures')).body.items
+const page = await openConsole(setup.browser, setup.world, '/audit')
+await page.getByRole('link', { name: 'Erasures' }).click()
+await page.getByRole('button', { name: 'View receipt' }).click()
+const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download receipt' }).click()])
+const receipt = await readFile(await download.path(), 'utf8')
+expect(receipt).toMatch(new RegExp(`${erasureId}[^]*The final reason[^]*at the vendor[^]*outside the ledger`))
+expect(receipt).not.toContain('frank')
+await expectAccessible(page)
     })
   })
 })

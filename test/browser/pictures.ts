@@ -55,8 +55,8 @@ for (const colorScheme of ['light', 'dark'] as const) {
   }
 
   await page.goto(`${url}/overview`)
-  await page.getByRole('region', { name: 'Open anomalies' }).getByRole('listitem').first().waitFor()
-  await takeScreenshot('overview', 800)
+  await page.getByRole('region', { name: 'Top hosts' }).getByRole('listitem').first().waitFor()
+  await takeScreenshot('overview', 1000)
 
   await page.goto(`${url}/rooms/${roomId}`)
   await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()

@@ -27,6 +27,8 @@ const screens = {
   anomalies: '/audit/anomalies',
   integrity: '/audit/integrity',
   'access-log': '/audit/access-log',
+  'legal-holds': '/audit/legal-holds',
+  erasures: '/audit/erasures',
   health: '/health',
   production: '/health/production',
   account: '/accounts/anna',

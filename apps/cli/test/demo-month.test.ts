@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest'
+import { createDemoMonth } from '../src/serve/demo-month.js'
+
+it.each(['2026-03-02T00:10:00Z', '2026-03-07T19:30:00Z'])('fills the month before %s with ended broadcasts of other hosts', (now) => {
+  const lines = createDemoMonth(Date.parse(now))
+  const times: string[] = lines.map((line) => JSON.parse(line).receivedAt)
+  const count = (command: string) => lines.filter((line) => line.includes(command)).length
+
+  expect(times.filter((time) => time > now)).toEqual([])
+  expect(new Set(times.map((time) => time.slice(0, 10))).size).toBeGreaterThanOrEqual(29)
+  expect(count('DestroyRoom')).toBe(count('CreateRoom'))
+  expect(count('ChangeOwner')).toBeGreaterThan(5)
+  // The manual's examples print results for these accounts, and every line adds to the time of the first start.
+  expect(lines.join()).not.toMatch(/"(maya|anna|ben|carla|dora)"/)
+  expect(lines.length).toBeLessThan(1_400)
+})
