@@ -9,6 +9,7 @@ import { openConsole, setUpBrowserAndService } from './console.js'
 const readOnlyKey = 'a-key-that-reads-rooms'
 const commandKey = 'a-key-that-commands'
 const auditKey = 'a-key-that-audits'
+const holdKey = 'a-key-that-places-holds'
 const replacementKey = 'a-key-that-came-later'
 
 withRequiredPrograms(['chromium'], 'console access control', () => {
@@ -18,7 +19,12 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
     /** Restarts the service on the same port, so that open pages keep working. */
     const restartWith = async (keys: Parameters<typeof writeKeysFile>[1]) =>
       setup.world.restart({ PORT: String(await port), API_KEYS_FILE: await writeKeysFile(setup.world.directory, keys) })
-    const allKeys = { [readOnlyKey]: ['rooms:read'], [commandKey]: ['rooms:read', 'rooms:command'], [auditKey]: ['audit:read'] }
+    const allKeys = {
+      [readOnlyKey]: ['rooms:read'],
+      [commandKey]: ['rooms:read', 'rooms:command'],
+      [auditKey]: ['audit:read'],
+      [holdKey]: ['audit:hold'],
+    }
     beforeAll(async () => {
       await createRoomSteps(setup.world).create('seen', { roomName: 'Seen by few' }).set('Prefer', 'wait=10').expect(200)
       await restartWith(allKeys)
@@ -37,13 +43,29 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
       const deniedUrls = recordDenials(page)
       expect(await readMenuLinks(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
       await page.getByRole('region', { name: 'Failed operations' }).waitFor()
-      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Open rooms', 'Top hosts', 'Live now', 'Recent owner changes', 'Failed operations'])
+      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
+        'Open rooms',
+        'Top hosts',
+        'Live now',
+        'Recent owner changes',
+        'Failed operations',
+      ])
       await page.getByRole('link', { name: 'Seen by few' }).click()
       await page.getByText('The owner is anna.').waitFor()
       await page.getByRole('region', { name: 'History' }).getByText('Room created').waitFor()
       for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor']) {
         expect([name, await page.getByRole('button', { name, exact: true }).count()]).toEqual([name, 0])
       }
+      expect(deniedUrls).toEqual([])
+      await page.close()
+    })
+
+    it('takes a key that can only manage legal holds to that page', async () => {
+      const page = await open(holdKey)
+      const deniedUrls = recordDenials(page)
+      await page.getByText('No legal holds').waitFor()
+      await page.getByRole('button', { name: 'Place hold' }).waitFor()
+      expect(await page.getByRole('main').getByRole('link').allTextContents()).toEqual(['Legal holds'])
       expect(deniedUrls).toEqual([])
       await page.close()
     })

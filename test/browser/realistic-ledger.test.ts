@@ -17,7 +17,10 @@ withRequiredPrograms(['chromium'], 'the console with a realistic ledger', () => 
     const open = (path: string) => page.goto(setup.world.url + path)
     const region = (name: string) => page.getByRole('region', { name, exact: true })
     const get = (path: string) =>
-      eventually(async () => (await setup.world.api('get', path).expect(200)).body, ({ indexLag }) => indexLag === undefined)
+      eventually(
+        async () => (await setup.world.api('get', path).expect(200)).body,
+        ({ indexLag }) => indexLag === undefined,
+      )
     /** Adds fields to the service's own responses, as it does during a rebuild or after retention. */
     const markResponses = (url: RegExp, marks: object) =>
       page.route(url, async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), ...marks } }))
@@ -45,9 +48,16 @@ withRequiredPrograms(['chromium'], 'the console with a realistic ledger', () => 
       const { items: changes } = await get('/v1/owner-changes?limit=5')
       await open('/overview')
       await page.getByRole('link', { name: `Live now ${total} ` }).waitFor()
-      await region('Open rooms').getByText(/^Peak: 1\d\d rooms/).waitFor()
-      await expect.poll(() => region('Top hosts').getByRole('listitem').getByRole('link').allTextContents()).toEqual(hosts.map(({ key }) => key))
-      const readTimes = () => region('Recent owner changes').locator('time').evaluateAll((times) => times.map((time) => time.title))
+      await region('Open rooms')
+        .getByText(/^Peak: 1\d\d rooms/)
+        .waitFor()
+      await expect
+        .poll(() => region('Top hosts').getByRole('listitem').getByRole('link').allTextContents())
+        .toEqual(hosts.map(({ key }) => key))
+      const readTimes = () =>
+        region('Recent owner changes')
+          .locator('time')
+          .evaluateAll((times) => times.map((time) => time.title))
       await expect.poll(readTimes).toEqual(changes.map(({ at }) => at))
     })
 

@@ -35,7 +35,7 @@ withRequiredPrograms(['chromium'], "the console's time zone", () => {
       await owners.getByRole('row', { name: 'anna 1 h 0 min' }).waitFor()
       await owners.getByRole('row', { name: 'ben 2 h 0 min' }).waitFor()
       const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Pay statement' }).click()])
-expect(download.suggestedFilename()).toMatch(/2025-11.*Jakarta/)
+      expect(download.suggestedFilename()).toMatch(/2025-11.*Jakarta/)
       const query = 'by=owner-day&from=2025-11-01&to=2025-12-01&zone=Asia/Jakarta&format=csv&wholeSeconds=true'
       const { text } = await setup.world.api('get', `/v1/broadcasts/summary?${query}`).expect(200)
       expect(text).toMatch(/2025-11-01[^]*2025-11-30|2025-11-30[^]*2025-11-01/)

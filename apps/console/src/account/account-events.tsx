@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { withBasePath } from '../api/client.js'
+import { fetchFromService, withBasePath } from '../api/client.js'
 import { EventLink, RoomLink } from '../components/inline.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -75,13 +75,10 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
 
 /** Reads the first `maxShownEvents` events of a streaming export, then cancels the download. */
 const fetchFirstEvents = async (url: string, signal: AbortSignal): Promise<readonly ExportedEvent[]> => {
-  const response = await fetch(url, { signal })
+  const response = await fetchFromService(url, { signal })
   if (!response.ok) {
     throw await response.json()
   }
-  if (!response.headers.get('Content-Type')?.includes('ndjson')) {
- throw new Error('The response is not an export. A gateway may have sent it.')
-}
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
   const events: ExportedEvent[] = []
   let partialLine = ''

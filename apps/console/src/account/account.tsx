@@ -42,13 +42,20 @@ export const AccountPage = () => {
         </span>
       }
       actions={
-<>{hasScope('audit:read') && <Link className="button" to="/audit/people" search={{ person: account }}>{texts.activity}</Link>}
-        <Link className="button" to="/broadcasts" search={{ owner: account }}>
-          {texts.broadcasts}
-</Link></>}
+        <>
+          {hasScope('audit:read') && (
+            <Link className="button" to="/audit/people" search={{ person: account }}>
+              {texts.activity}
+            </Link>
+          )}
+          <Link className="button" to="/broadcasts" search={{ owner: account }}>
+            {texts.broadcasts}
+          </Link>
+        </>
+      }
     >
-<PersonOperations title={operations.onBehalfOf(account)} filter={{ onBehalfOf: account }} />
-<PersonOperations title={operations.sentWith(account)} filter={{ requestedBy: account }} />
+      <PersonOperations title={operations.onBehalfOf(account)} filter={{ onBehalfOf: account }} />
+      <PersonOperations title={operations.sentWith(account)} filter={{ requestedBy: account }} />
       <PeriodFields period={period} />
       <Section title={texts.summary} description={periodName} actions={<TotalsDownload by="owner-day" selection={selection} />} isCard>
         <AccountTotals selection={selection} />

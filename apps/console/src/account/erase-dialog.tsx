@@ -28,7 +28,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   const {
     account: { erasure: texts },
     commands,
-legalHolds,
+    legalHolds,
     cancel,
   } = useUiStrings()
   const [mentions, setMentions] = useState<MentionPolicy>()
@@ -58,7 +58,9 @@ legalHolds,
         <Notice role="alert" title={legalHolds.blocksErasure}>
           {legalHolds.blocksErasureDetail}
         </Notice>
-        <Link className="button" to="/audit/legal-holds" search={{ holdIds: holdIds.join(',') }}>{legalHolds.viewBlocking(holdIds.length)}</Link>
+        <Link className="button" to="/audit/legal-holds" search={{ holdIds: holdIds.join(',') }}>
+          {legalHolds.viewBlocking(holdIds.length)}
+        </Link>
       </Dialog>
     )
   }
@@ -68,7 +70,11 @@ legalHolds,
   return (
     <Dialog title={title} onClose={onClose}>
       <QueryResult query={preview}>{(dryRun) => <DryRun dryRun={dryRun} policy={mentions} onPolicyChange={setMentions} />}</QueryResult>
-      <Form onSubmit={(read) => canErase && erasure.mutate({ headers: { Prefer: 'respond-async' }, body: { account, mentions, reason: read('reason') } })}>
+      <Form
+        onSubmit={(read) =>
+          canErase && erasure.mutate({ headers: { Prefer: 'respond-async' }, body: { account, mentions, reason: read('reason') } })
+        }
+      >
         <Field
           label={texts.reason}
           name="reason"
@@ -114,7 +120,10 @@ interface DryRunProps {
 }
 
 const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
-  const { account: { erasure: texts }, erasures } = useUiStrings()
+  const {
+    account: { erasure: texts },
+    erasures,
+  } = useUiStrings()
   const { events, rooms, mentions, similarAccounts = [], blockers = [] } = dryRun
   return (
     <>
@@ -154,11 +163,17 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
           />
         </div>
       )}
-{similarAccounts.length > 0 && (
-<Notice tone="warn" title={erasures.similarAccounts}>{erasures.similarAccountsDetail}
-<span className="row">{similarAccounts.map((account) => <AccountLink key={account} account={account} />)}</span></Notice>
-)}
-<RemainingSteps remaining={dryRun.remaining} />
+      {similarAccounts.length > 0 && (
+        <Notice tone="warn" title={erasures.similarAccounts}>
+          {erasures.similarAccountsDetail}
+          <span className="row">
+            {similarAccounts.map((account) => (
+              <AccountLink key={account} account={account} />
+            ))}
+          </span>
+        </Notice>
+      )}
+      <RemainingSteps remaining={dryRun.remaining} />
     </>
   )
 }

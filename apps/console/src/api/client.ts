@@ -17,8 +17,22 @@ export const withBasePath = (path: string): string => basePath + path
 /** Returns the absolute URL of a service path, for use outside this page. */
 export const serviceUrl = (path: string): string => location.origin + withBasePath(path)
 
+/** Something other than the service responded, usually a gateway whose own session has expired. */
+export class ForeignResponseError extends Error {}
+
+/** Like `fetch`, but rejects a redirect or a web page. No request of the console gets either from the service. */
+export const fetchFromService = async (input: Request | string, init?: RequestInit): Promise<Response> => {
+  const response = await fetch(input, { ...init, redirect: 'manual' })
+  // A proxy's 5xx page means that the service is unreachable, which has its own message.
+  const isWebPage = response.status < 500 && response.headers.get('Content-Type')?.includes('html')
+  if (response.type === 'opaqueredirect' || isWebPage) {
+    throw new ForeignResponseError()
+  }
+  return response
+}
+
 /** The same API client that is published for other programs. It needs no API key here, because the browser sends the session cookie. */
-export const ledger = createLedgerClient({ url: serviceUrl('') })
+export const ledger = createLedgerClient({ url: serviceUrl(''), fetch: fetchFromService })
 
 /** The low-level API client, which takes URL paths and returns `{ data, error, response }` instead of throwing. */
 export const apiClient = ledger.http

@@ -1,32 +1,39 @@
 import { Link } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
+import { useHasScope } from '../api/session.js'
 import { Page } from '../components/page.js'
+import { listPageScopes } from '../layout/page-scopes.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { IntegrityAlert } from './integrity-check.js'
 import { SigningStoppedAlert } from './restores.js'
 
 /** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
-  const { layout, audit: texts } = useUiStrings()
+  const { layout, audit: texts, legalHolds, erasures } = useUiStrings()
+  const hasScope = useHasScope()
   const tabs = [
     ['/audit', texts.tabs.lookup],
     ['/audit/anomalies', texts.anomalies],
+    ['/audit/legal-holds', legalHolds.title],
+    ['/audit/erasures', erasures.title],
     ['/audit/integrity', texts.tabs.integrity],
     ['/audit/access-log', texts.accessLog],
   ] as const
   return (
     <Page title={layout.audit} description={texts.description}>
       <ul className="tabs">
-        {tabs.map(([to, label]) => (
-          <li key={to}>
-            <Link to={to} activeOptions={{ exact: true, includeSearch: false }}>
-              {label}
-            </Link>
-          </li>
-        ))}
+        {tabs
+          .filter(([to]) => listPageScopes(to).some(hasScope))
+          .map(([to, label]) => (
+            <li key={to}>
+              <Link to={to} activeOptions={{ exact: true, includeSearch: false }}>
+                {label}
+              </Link>
+            </li>
+          ))}
       </ul>
       <SigningStoppedAlert />
-      <IntegrityAlert />
+      {hasScope('audit:read') && <IntegrityAlert />}
       {children}
     </Page>
   )

@@ -1,4 +1,5 @@
 import { api, type Schemas } from '../api/client.js'
+import { hasIndexLag } from '../api/completeness.js'
 import { markName } from '../components/sentence.js'
 import { useEventDescriptions } from '../events/describe-event.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
@@ -8,8 +9,11 @@ export type Anomaly = Schemas['AnomaliesItem']
 export const getAnomalyKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
 
 /** Returns the number of anomalies that need a review. Routine ownership transfers are not counted. */
-export const useOpenAnomalyCount = (): number | undefined =>
-  api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, { refetchInterval: 15_000 }).data?.open
+export const useOpenAnomalyCount = (): number | undefined => {
+  const options = { refetchInterval: 15_000, meta: { skipsNotices: true } }
+  const { data } = api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, options)
+  return hasIndexLag(data) ? undefined : data?.open
+}
 
 /** Returns a function that summarizes an anomaly in one sentence. Display the result with `Sentence`. */
 export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {

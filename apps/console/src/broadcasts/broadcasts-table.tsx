@@ -33,7 +33,11 @@ const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readon
     <>
       <Quantity value={seconds} isDuration />
       {seconds !== null && exceedsPeriod && <span className="line quiet">{texts.wholeBroadcast}</span>}
-{broadcast.onAirWarnings.map((warning) => <span key={warning} className="line unsure range" title={texts.warnings[warning].detail}>{texts.warnings[warning].title}</span>)}
+      {broadcast.onAirWarnings.map((warning) => (
+        <span key={warning} className="line unsure range" title={texts.warnings[warning].detail}>
+          {texts.warnings[warning].title}
+        </span>
+      ))}
     </>
   )
 }
@@ -50,11 +54,16 @@ interface BroadcastsTableProps {
 export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsTableProps) => {
   const { broadcasts: texts, rooms, trail, fields, duration, onAir } = useUiStrings()
   const { owner } = selection
-const zone = useTimeZoneName()
+  const zone = useTimeZoneName()
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
   const options = { ...paginationOptions, placeholderData: keepPreviousData }
-  const query = api.useInfiniteQuery('get', '/v1/broadcasts', { params: { query: { ...params, limit: 100, count: true } as object } }, options)
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/broadcasts',
+    { params: { query: { ...params, limit: 100, count: true } as object } },
+    options,
+  )
   const statisticColumn = (title: string, name: keyof NonNullable<Broadcast['statistics']>, sort?: string): TableColumn<Broadcast> => ({
     title,
     sort,
@@ -149,9 +158,7 @@ const zone = useTimeZoneName()
   return (
     <Section
       title={title}
-      actions={
-        <DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', { ...params, zone })} />
-      }
+      actions={<DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', { ...params, zone })} />}
     >
       <PagedTable
         label={title}
@@ -159,7 +166,8 @@ const zone = useTimeZoneName()
         query={query}
         keyOf={keyOf}
         sort="-startedAt"
-        pageSize={pageSize} total={getExactTotal(query.data)}
+        pageSize={pageSize}
+        total={getExactTotal(query.data)}
         emptyText={texts.empty}
       />
     </Section>

@@ -82,7 +82,8 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
             isComplete={!query.hasNextPage}
             isByOwner={by === 'owner'}
             isDisjoint={by === 'room'}
-            onEnd={loadMore} isSortable
+            onEnd={loadMore}
+            isSortable
           />
         </Section>
       )}
@@ -117,13 +118,14 @@ const summedFields = [
   'withoutOnAir',
   'withIdleTime',
   'uncertain',
-'stillOpen', 'withOnAirWarnings',
+  'stillOpen',
+  'withOnAirWarnings',
 ] as const
 
 type Row = Totals & { readonly isTotal?: boolean }
 
 export const computeGrandTotal = (totals: readonly Totals[]): Row => {
-  const total = Object.fromEntries(summedFields.map((name) => [name, totals.reduce((sum, row) => sum + row[name], 0)]))
+  const total = Object.fromEntries(summedFields.map((name) => [name, totals.reduce((sum, row) => sum + (row[name] ?? 0), 0)]))
   return { ...totals[0]!, ...total, isTotal: true }
 }
 
@@ -150,28 +152,39 @@ export const TotalsTable = (props: TotalsTableProps) => {
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
     className: 'number',
-sort: `-${name}`,
+    sort: `-${name}`,
     cell: (row) =>
       hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet none">–</span>,
   })
   const onAirColumn: TableColumn<Row> = {
     title: onAir.time,
-sort: '-onAirSeconds',
+    sort: '-onAirSeconds',
     className: 'number time',
-    cell: (row) => !(isByOwner && (row.isTotal || row.key === null)) && <>{row.withOnAirWarnings > 0 && <Caveat text={onAir.doubtful} />}<OnAirTime totals={row} /></>,
+    cell: (row) =>
+      !(isByOwner && (row.isTotal || row.key === null)) && (
+        <>
+          {Boolean(row.withOnAirWarnings) && <Caveat text={onAir.doubtful} />}
+          <OnAirTime totals={row} />
+        </>
+      ),
   }
   const columns: readonly TableColumn<Row>[] = [
     { title: keyTitle, sort: 'key', cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },
     {
       title: texts.duration,
-sort: '-seconds',
+      sort: '-seconds',
       className: 'number time',
-      cell: ({ seconds, uncertain, stillOpen }) => <>{stillOpen > 0 && <Caveat icon={Radio} text={texts.stillOpen} />}<Quantity value={seconds} isLowerBound={uncertain > 0} isDuration /></>,
+      cell: ({ seconds, uncertain, stillOpen }) => (
+        <>
+          {Boolean(stillOpen) && <Caveat icon={Radio} text={texts.stillOpen} />}
+          <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />
+        </>
+      ),
     },
     ...(totals.some(hasOnAirTime) ? [onAirColumn] : []),
     {
       title: texts.count,
-sort: '-broadcasts',
+      sort: '-broadcasts',
       className: 'number',
       cell: ({ broadcasts, isTotal }) => (!isTotal || isDisjoint) && <Quantity value={broadcasts} />,
     },
@@ -183,7 +196,9 @@ sort: '-broadcasts',
   return (
     <Table
       label={label}
-      columns={props.isSortable ? columns : columns.map((column) => ({ ...column, sort: undefined }))} sort="-seconds" sortParam="totalsSort"
+      columns={props.isSortable ? columns : columns.map((column) => ({ ...column, sort: undefined }))}
+      sort="-seconds"
+      sortParam="totalsSort"
       rows={totals}
       totalRow={totalRow}
       pageSize={pageSize}
@@ -208,21 +223,35 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
   const { broadcasts: texts, fields, onAir } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
   return (
-<>    <dl className="pairs figures">
-      <DescriptionItem
-        name={texts.duration}
-        value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
-        note={totals.withIdleTime > 0 ? texts.includesIdleTime : undefined}
-      />
-      <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && <OnAirTime totals={totals} />} note={onAirNote} />
-      {children}
-      <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
-      <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
-    </dl>
-<ul className="caveats unsure small">
-{totals.stillOpen > 0 && <li><Radio />{texts.stillOpen}</li>}
-{totals.withOnAirWarnings > 0 && <li><TriangleAlert />{onAir.doubtful}</li>}
-</ul></>  )
+    <>
+      {' '}
+      <dl className="pairs figures">
+        <DescriptionItem
+          name={texts.duration}
+          value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
+          note={totals.withIdleTime > 0 ? texts.includesIdleTime : undefined}
+        />
+        <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && <OnAirTime totals={totals} />} note={onAirNote} />
+        {children}
+        <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
+        <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
+      </dl>
+      <ul className="caveats unsure small">
+        {Boolean(totals.stillOpen) && (
+          <li>
+            <Radio />
+            {texts.stillOpen}
+          </li>
+        )}
+        {Boolean(totals.withOnAirWarnings) && (
+          <li>
+            <TriangleAlert />
+            {onAir.doubtful}
+          </li>
+        )}
+      </ul>
+    </>
+  )
 }
 
 /** Footnotes that explain how the durations and the vendor's statistics are measured. */

@@ -7,6 +7,7 @@ import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, 
 import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { InboxNotice } from './inbox-notice.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
 
 type Report = Schemas['CallbackReport']
@@ -18,7 +19,8 @@ export const CallbacksPage = () => {
   const { unreportedChanges: missing, recent = [] } = report.data ?? {}
   return (
     <Page title={texts.layout.callbacks} description={texts.callbacks.description}>
-      <QueryResult query={report}>
+      <InboxNotice />
+      <QueryResult query={report} showsIncomplete>
         {(data) => (
           <>
             {missing?.callbacksMissing && <MissingCallbacksNotice key={missing.lastFoundAt} changes={missing} />}
@@ -71,7 +73,13 @@ const CallbackUrl = ({ address }: Pick<Report, 'address'>) => (
   </span>
 )
 
-const resultTones: Readonly<Record<string, StatusTone>> = { recorded: 'good', quarantined: 'warn', refused: 'bad', failed: 'bad' }
+const resultTones: Readonly<Record<string, StatusTone>> = {
+  recorded: 'good',
+  inbox: 'busy',
+  quarantined: 'warn',
+  refused: 'bad',
+  failed: 'bad',
+}
 
 /** Lists the most recent callbacks and the delay of each. */
 const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) => {

@@ -1,6 +1,15 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useRef } from 'react'
-import { withBasePath, serviceUrl, apiClient, toProblem, type Problem, type Schemas } from '../api/client.js'
+import {
+  fetchFromService,
+  ForeignResponseError,
+  withBasePath,
+  serviceUrl,
+  apiClient,
+  toProblem,
+  type Problem,
+  type Schemas,
+} from '../api/client.js'
 
 type Operation = Schemas['Operation']
 
@@ -54,10 +63,13 @@ const sendCommand = async (
     ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }),
     ...(body && { 'Content-Type': 'application/json' }),
   }
-  const response = await fetch(withBasePath(path), { method, headers, ...(body && { body: JSON.stringify(body) }) })
+  const response = await fetchFromService(withBasePath(path), { method, headers, ...(body && { body: JSON.stringify(body) }) })
   const result: unknown = await response.json()
   if (!response.ok) {
     throw result as Problem
+  }
+  if (!('operationId' in Object(result))) {
+    throw new ForeignResponseError()
   }
   return result as Operation
 }

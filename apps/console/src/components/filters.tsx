@@ -109,7 +109,9 @@ export const FilterBar = ({ children }: { readonly children: ReactNode }) => {
   return (
     <Form className="fields filters">
       {firstField}
-      {otherFields.length > 0 && <Button icon={SlidersHorizontal} label={filters} aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)} />}
+      {otherFields.length > 0 && (
+        <Button icon={SlidersHorizontal} label={filters} aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)} />
+      )}
       {otherFields}
       {Object.keys(search).length > 0 && <Button kind="plain" label={clearFilters} onClick={() => setFilters({})} />}
     </Form>

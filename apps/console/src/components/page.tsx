@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
-import { canRetry, toProblem } from '../api/client.js'
+import { canRetry, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
@@ -135,6 +135,14 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
   const texts = useUiStrings().states
   if (!error) {
     return null
+  }
+  if (error instanceof ForeignResponseError) {
+    return (
+      <Notice role="alert" title={texts.foreignResponse}>
+        {texts.foreignResponseDetail}
+        <Button label={texts.reload} onClick={() => location.reload()} />
+      </Notice>
+    )
   }
   const { status, title, detail, errors = {}, requestId } = toProblem(error)
   const fieldErrors = Object.entries(errors).map(([field, messages]) =>

@@ -54,10 +54,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <DescriptionItem name={fields.reason} value={data.reason} />
           <DescriptionItem name={texts.occurred} value={occurredAt && <TimeOrRange at={within ? null : occurredAt} within={within} />} />
           <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
-          <DescriptionItem
-            name={texts.source}
-            value={callback ? history.sender(callback) : source && sources[source]}
-          />
+          <DescriptionItem name={texts.source} value={callback ? history.sender(callback) : source && sources[source]} />
         </dl>
         <p className="quiet small">{room.timeZoneHint(zoneName)}</p>
       </div>

@@ -97,7 +97,9 @@ const EventCell = ({ event }: { readonly event: FeedEvent }) => {
     <div className="stack">
       <div className="apart nowrap">
         <div className="feed-event">
-          <span className="quiet">{canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title} {event.imported && <ImportedBadge />}</span>
+          <span className="quiet">
+            {canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title} {event.imported && <ImportedBadge />}
+          </span>
           <EventSummary event={described} />
         </div>
         <Button

@@ -3,6 +3,7 @@ import { Link, type LinkProps } from '@tanstack/react-router'
 import { ClipboardCheck } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
+import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, DescriptionItem, getFieldLabel, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
@@ -26,6 +27,7 @@ export const HealthPage = () => {
         </Link>
       }
     >
+      <InboxNotice />
       <QueryResult query={status}>
         {(data) => (
           <>

@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { sha256 } from '#audit/crypto'
-import { withBasePath, api, type Problem, type Schemas } from '../api/client.js'
+import { fetchFromService, withBasePath, api, type Problem, type Schemas } from '../api/client.js'
 import type { Scope } from '../api/session.js'
 import { Checkbox, Field, Form } from '../components/form.js'
 import { CodeBlock, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
@@ -47,7 +47,10 @@ export const KeysPage = () => {
  * @throws A `Problem` that explains why the credential was rejected.
  */
 const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoomAccess'> => {
-  const response = await fetch(withBasePath('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
+  const response = await fetchFromService(withBasePath('/v1/rooms?limit=1'), {
+    headers: { Authorization: `Bearer ${token}` },
+    credentials: 'omit',
+  })
   if (response.ok) {
     return 'valid'
   }

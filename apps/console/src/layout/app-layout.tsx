@@ -1,6 +1,6 @@
 import { Link, Navigate, Outlet, useLocation } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
-import { useHasScope, useSession, type Scope } from '../api/session.js'
+import { useHasScope, useSession } from '../api/session.js'
 import { QueryResult, Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import logoUrl from '../icon.svg'
@@ -8,7 +8,8 @@ import { useUiStrings } from '../preferences/preferences.js'
 import { CompletenessNotices } from './completeness-notices.js'
 import { GlobalSearch } from './global-search.js'
 import { HealthIndicator } from './health-indicator.js'
-import { menuPages, Navigation } from './navigation.js'
+import { Navigation, useMenuPages } from './navigation.js'
+import { listPageScopes } from './page-scopes.js'
 import { SignInPage } from './sign-in.js'
 import { UserMenu } from './user-menu.js'
 
@@ -53,18 +54,11 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
   )
 }
 
-const requiredScopes: Readonly<Record<string, Scope>> = {
-  ...Object.fromEntries(menuPages.map(({ name, scope }) => [name, scope])),
-  accounts: 'rooms:read',
-  events: 'audit:read',
-}
-
 /** Redirects to the first page that the user is allowed to see. */
 export const HomeRedirect = () => {
   const texts = useUiStrings().states
-  const hasScope = useHasScope()
-  const first = menuPages.find(({ scope }) => hasScope(scope))
-  return first ? <Navigate to={`/${first.name}`} replace /> : <Notice title={texts.forbidden} />
+  const [first] = useMenuPages()
+  return first ? <Navigate to={first.to} replace /> : <Notice title={texts.forbidden} />
 }
 
 /**
@@ -74,13 +68,13 @@ export const HomeRedirect = () => {
 const RequireScope = ({ children }: { readonly children: ReactNode }) => {
   const texts = useUiStrings().states
   const hasScope = useHasScope()
-  const scope = requiredScopes[useLocation().pathname.split('/')[1]!]
-  if (!scope || hasScope(scope)) {
+  const scopes = listPageScopes(useLocation().pathname)
+  if (!scopes[0] || scopes.some(hasScope)) {
     return children
   }
   return (
     <Notice role="alert" title={texts.forbidden}>
-      {texts.scopeMissing(scope)}
+      {texts.scopeMissing(scopes[0])}
     </Notice>
   )
 }

@@ -57,9 +57,9 @@ export const GlobalSearch = () => {
       return navigate({ to: '/events/$eventId', params: { eventId: q } })
     }
     // The list of rooms would be empty, so leave the other suggestions open.
-if (rooms.length === 0 && accounts.length + operations.length > 0) {
-return
-}
+    if (rooms.length === 0 && accounts.length + operations.length > 0) {
+      return
+    }
     return navigate({ to: '/rooms', search: { q } })
   }
   return (
@@ -110,7 +110,7 @@ const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer'];
         </li>
       ))}
       {hasIndexLag(results) && <li className="unsure">{completeness.indexBehind}</li>}
-{hasNoResults && !hasIndexLag(results) && (
+      {hasNoResults && !hasIndexLag(results) && (
         <li className="quiet">
           {isUuid(text) && canAudit ? (
             <Link to="/events/$eventId" params={{ eventId: text }}>

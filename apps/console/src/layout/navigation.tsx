@@ -34,10 +34,18 @@ export const menuPages = [
 /** The menu item to highlight on the detail pages whose paths do not start with the name of a menu page. */
 const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'feed' }
 
+/** Returns the user's menu. For a user who can only manage legal holds, Audit leads to that page. */
+export const useMenuPages = () => {
+  const hasScope = useHasScope()
+  return menuPages
+    .filter(({ name, scope }) => hasScope(scope) || (name === 'audit' && hasScope('audit:hold')))
+    .map((page) => ({ ...page, to: hasScope(page.scope) ? `/${page.name}` : '/audit/legal-holds' }) as const)
+}
+
 export const Navigation = () => {
   const texts = useUiStrings().layout
   const hasScope = useHasScope()
-  const pages = menuPages.filter(({ scope }) => hasScope(scope))
+  const pages = useMenuPages()
   const section = useLocation().pathname.split('/')[1]!
   const currentPage = parentPages[section] ?? section
   const list = useRef<HTMLUListElement>(null)
@@ -57,14 +65,14 @@ export const Navigation = () => {
   return (
     <nav aria-label={texts.mainMenu}>
       <ul ref={list}>
-        {pages.map(({ name, icon: Icon, group }, index) => (
+        {pages.map(({ name, icon: Icon, group, to }, index) => (
           <li key={name} data-page={name} className={group === pages[index - 1]?.group ? undefined : 'starts-group'}>
             {/* Preload each page's code, so that it still opens while the service is down or after a deployment replaces the files. */}
-            <Link to={`/${name}`} className={name === currentPage ? 'page-link current' : 'page-link'} preload="render">
+            <Link to={to} className={name === currentPage ? 'page-link current' : 'page-link'} preload="render">
               <Icon />
               {texts[name]}
             </Link>
-            {name === 'audit' && <AnomalyBadge />}
+            {name === 'audit' && hasScope('audit:read') && <AnomalyBadge />}
           </li>
         ))}
       </ul>

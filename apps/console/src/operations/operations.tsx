@@ -25,10 +25,15 @@ export const OperationsPage = () => {
         <SelectFilter name="status" label={fields.status} options={statusOptions} />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="requestedBy" label={texts.requestedBy} />
-<TextFilter name="onBehalfOf" label={fields.onBehalfOf} />
+        <TextFilter name="onBehalfOf" label={fields.onBehalfOf} />
         <TextFilter name="since" label={texts.requestedSince} type="time" />
       </FilterBar>
-{search['requestedBy'] && !search['onBehalfOf'] && <PersonOperations filter={{ ...search, requestedBy: undefined, onBehalfOf: search['requestedBy'] }} title={texts.onBehalfOf(search['requestedBy'])} />}
+      {search['requestedBy'] && !search['onBehalfOf'] && (
+        <PersonOperations
+          filter={{ ...search, requestedBy: undefined, onBehalfOf: search['requestedBy'] }}
+          title={texts.onBehalfOf(search['requestedBy'])}
+        />
+      )}
       {!search['status'] && <PendingOperations />}
       <Section title={texts.all}>
         <QueryResult query={operations}>

@@ -50,11 +50,20 @@ export const OpenRoomsChart = () => {
           const pastSteps = items.filter(({ start }) => Date.parse(start) <= query.dataUpdatedAt).toReversed()
           return (
             <>
-              <p className="quiet small">{peak.peakOpen === 0 ? broadcasts.empty : texts.peakSummary(peak.peakOpen, formatStep(peak.start))}</p>
+              <p className="quiet small">
+                {peak.peakOpen === 0 ? broadcasts.empty : texts.peakSummary(peak.peakOpen, formatStep(peak.start))}
+              </p>
               <BarChart bars={bars} formatTick={formatNumber} />
               <details>
                 <summary>{showAsTable}</summary>
-                <Table label={texts.openRooms} columns={columns} rows={pastSteps} keyOf={({ start }) => start} pageSize={12} hasExternalSearch />
+                <Table
+                  label={texts.openRooms}
+                  columns={columns}
+                  rows={pastSteps}
+                  keyOf={({ start }) => start}
+                  pageSize={12}
+                  hasExternalSearch
+                />
               </details>
             </>
           )

@@ -5,6 +5,7 @@ import { api, apiClient, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/open-anomalies.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
+import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
 import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
 import { markName, Sentence } from '../components/sentence.js'
@@ -32,12 +33,18 @@ export const OverviewPage = () => {
   const weekAgo = new Date(openedAt - weekMs).toISOString()
   const failureFilter = { status: 'rejected', since: weekAgo } as const
   const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
-  const failures = api.useQuery('get', '/v1/operations', { params: { query: { ...failureFilter, limit: rowsPerList, count: true } } }, polling)
+  const failures = api.useQuery(
+    'get',
+    '/v1/operations',
+    { params: { query: { ...failureFilter, limit: rowsPerList, count: true } } },
+    polling,
+  )
   const today = useFormat({ dateStyle: 'short' }).format(live.dataUpdatedAt || openedAt)
   const liveLink = { to: '/rooms', search: { status: 'active' } } as const
   const failuresLink = { to: '/operations', search: failureFilter } as const
   return (
     <Page title={layout.overview} description={texts.description}>
+      <InboxNotice />
       <SigningStoppedAlert />
       <ul className="stats">
         <Stat {...liveLink} label={texts.liveNow} value={formatCount(live.data)} detail={texts.liveDetail} />
@@ -51,8 +58,11 @@ export const OverviewPage = () => {
         />
         {hasScope('admin') && <CallbacksStat />}
       </ul>
-{/* The key moves the periods forward on a page that stays open past midnight. */}
-<div key={today} className="columns uneven"><OpenRoomsChart /><TopHosts /></div>
+      {/* The key moves the periods forward on a page that stays open past midnight. */}
+      <div key={today} className="columns uneven">
+        <OpenRoomsChart />
+        <TopHosts />
+      </div>
       <div className="columns">
         <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
           <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
@@ -115,7 +125,12 @@ const LiveRooms = ({ broadcasts }: { readonly broadcasts: readonly Schemas['Broa
 const OwnerChanges = () => {
   const texts = useUiStrings().overview
   const canAudit = useHasScope()('audit:read')
-  const query = api.useQuery('get', '/v1/owner-changes', { params: { query: { limit: rowsPerList } } }, { ...polling, meta: newestItemsMeta })
+  const query = api.useQuery(
+    'get',
+    '/v1/owner-changes',
+    { params: { query: { limit: rowsPerList } } },
+    { ...polling, meta: newestItemsMeta },
+  )
   const rows = (query.data?.items ?? []).map((change) => {
     const { eventId, roomId, roomName, life, at, from, to, since, actor, source, requestedBy } = change
     const event = { type: 'OwnerChanged', data: { from: from ?? undefined, to, requestedBy }, actor, source }
@@ -123,7 +138,11 @@ const OwnerChanges = () => {
     return {
       key: `${eventId} ${change.link}`,
       title: canAudit ? <EventLink eventId={eventId}>{summary}</EventLink> : summary,
-      detail: <RoomLink roomId={roomId} life={life}>{roomName || roomId}</RoomLink>,
+      detail: (
+        <RoomLink roomId={roomId} life={life}>
+          {roomName || roomId}
+        </RoomLink>
+      ),
       aside: <TimeAgo at={at} prefix={since === null ? texts.found : undefined} />,
     }
   })
@@ -145,7 +164,7 @@ const OpenAnomalies = () => {
     enabled: count !== undefined,
     placeholderData: keepPreviousData,
     refetchOnWindowFocus: false,
-meta: newestItemsMeta,
+    meta: newestItemsMeta,
   })
   const toRow = (anomaly: Schemas['AnomaliesItem']): Row => ({
     key: getAnomalyKey(anomaly),

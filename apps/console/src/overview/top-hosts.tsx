@@ -16,7 +16,12 @@ export const TopHosts = () => {
   const params = { query: { by: 'owner', from, to: end, sort: '-giftCoins', limit: hostCount + 1 } } as const
   const query = api.useQuery('get', '/v1/broadcasts/summary', { params }, { refetchInterval: 60_000 })
   return (
-    <Section title={texts.topHosts} description={texts.topHostsDetail} actions={<ViewAll to="/broadcasts" search={{ totalsSort: '-giftCoins' }} />} isCard>
+    <Section
+      title={texts.topHosts}
+      description={texts.topHostsDetail}
+      actions={<ViewAll to="/broadcasts" search={{ totalsSort: '-giftCoins' }} />}
+      isCard
+    >
       <QueryResult query={query}>
         {({ items }) => {
           const hosts = items.filter(({ key }) => key !== null).slice(0, hostCount)

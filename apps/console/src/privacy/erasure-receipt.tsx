@@ -10,7 +10,12 @@ type Erasure = Schemas['Erasure']
 
 /** Fetches an erasure, and polls until it is done. */
 export const useErasure = (erasureId: string) =>
-  api.useQuery('get', '/v1/erasures/{erasureId}', { params: { path: { erasureId } } }, { refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000 })
+  api.useQuery(
+    'get',
+    '/v1/erasures/{erasureId}',
+    { params: { path: { erasureId } } },
+    { refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000 },
+  )
 
 /** Shows an erasure's progress, and then its receipt. Like the ledger, the receipt does not name the account. */
 export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) => (
@@ -29,7 +34,11 @@ const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
     { name: texts.keptMentions, value: mentions ? formatNumber(mentions.kept) : '–' },
   ]
   const download = () => {
-    const details = [{ name: texts.id, value: erasureId }, { name: fields.status, value: texts.statuses[status] }, ...listDetails(requestedAt)]
+    const details = [
+      { name: texts.id, value: erasureId },
+      { name: fields.status, value: texts.statuses[status] },
+      ...listDetails(requestedAt),
+    ]
     const steps = [...Object.values(texts.steps), ...remaining].map((step) => `- ${step}`)
     const lines = [texts.receipt, '', ...details.map(({ name, value }) => `${name}: ${value}`), '', texts.yourSteps, ...steps, '']
     downloadText(`erasure-receipt-${erasureId}.txt`, 'text/plain', lines.join('\r\n'))

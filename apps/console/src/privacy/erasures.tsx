@@ -14,29 +14,62 @@ import { ErasureProgress, ErasureReceipt } from './erasure-receipt.js'
 export const ErasuresPage = () => {
   const { erasures: texts, operations, fields, actor } = useUiStrings()
   const [{ erasureId: selectedId }, setFilters] = useFilters()
-  const query = api.useInfiniteQuery('get', '/v1/erasures', {}, {
-    ...paginationOptions,
-    refetchInterval: ({ state }) => (state.data?.pages[0]?.items.some(({ status }) => status === 'running') ? 2_000 : false),
-  })
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/erasures',
+    {},
+    {
+      ...paginationOptions,
+      refetchInterval: ({ state }) => (state.data?.pages[0]?.items.some(({ status }) => status === 'running') ? 2_000 : false),
+    },
+  )
   const columns: readonly TableColumn<Schemas['ErasuresItem']>[] = [
-    { title: fields.reason, cell: ({ reason, erasureId }) => <><strong>{reason ?? '–'}</strong><span className="line quiet"><Id value={erasureId} /></span></> },
+    {
+      title: fields.reason,
+      cell: ({ reason, erasureId }) => (
+        <>
+          <strong>{reason ?? '–'}</strong>
+          <span className="line quiet">
+            <Id value={erasureId} />
+          </span>
+        </>
+      ),
+    },
     {
       title: fields.status,
       className: 'narrow corner',
-      cell: ({ status, progress }) => (status === 'done' ? <Badge tone="good">{texts.statuses.done}</Badge> : <ErasureProgress progress={progress} />),
+      cell: ({ status, progress }) =>
+        status === 'done' ? <Badge tone="good">{texts.statuses.done}</Badge> : <ErasureProgress progress={progress} />,
     },
     { title: texts.extent, className: 'status', cell: ({ events, rooms }) => texts.counts(events, rooms) },
     {
       title: operations.requested,
       className: 'when',
-      cell: ({ requestedAt, requestedBy }) => <><Time at={requestedAt} /><span className="line quiet">{actor.requester(requestedBy)}</span></>,
+      cell: ({ requestedAt, requestedBy }) => (
+        <>
+          <Time at={requestedAt} />
+          <span className="line quiet">{actor.requester(requestedBy)}</span>
+        </>
+      ),
     },
-    { title: texts.receipt, className: 'narrow text self-evident', cell: ({ erasureId }) => <Button label={texts.viewReceipt} onClick={() => setFilters({ erasureId })} /> },
+    {
+      title: texts.receipt,
+      className: 'narrow text self-evident',
+      cell: ({ erasureId }) => <Button label={texts.viewReceipt} onClick={() => setFilters({ erasureId })} />,
+    },
   ]
   return (
     <AuditLayout>
       <Section title={texts.title} description={texts.description}>
-        <PagedTable label={texts.title} columns={columns} query={query} keyOf={({ erasureId }) => erasureId} pageSize={20} emptyText={texts.empty} emptyIcon={Eraser} />
+        <PagedTable
+          label={texts.title}
+          columns={columns}
+          query={query}
+          keyOf={({ erasureId }) => erasureId}
+          pageSize={20}
+          emptyText={texts.empty}
+          emptyIcon={Eraser}
+        />
       </Section>
       {selectedId && (
         <Dialog title={texts.receipt} onClose={() => setFilters({})}>

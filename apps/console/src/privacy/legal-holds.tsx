@@ -29,13 +29,33 @@ export const LegalHoldsPage = () => {
   useLoadEveryPage(query)
   const columns: readonly TableColumn<LegalHold>[] = [
     { title: texts.covers, className: 'account', cell: (hold) => <HoldSubject hold={hold} /> },
-    { title: fields.reason, className: 'text', cell: ({ reason, holdId }) => <>{reason ?? '–'}<span className="line quiet"><Id value={holdId} /></span></> },
+    {
+      title: fields.reason,
+      className: 'text',
+      cell: ({ reason, holdId }) => (
+        <>
+          {reason ?? '–'}
+          <span className="line quiet">
+            <Id value={holdId} />
+          </span>
+        </>
+      ),
+    },
     {
       title: fields.status,
       className: 'narrow corner',
       cell: ({ releasedAt }) => (releasedAt ? <Badge>{texts.statuses.false}</Badge> : <Badge tone="busy">{texts.statuses.true}</Badge>),
     },
-    { title: texts.placed, className: 'when', cell: ({ placedAt, placedBy }) => <><Time at={placedAt} /><span className="line quiet">{actor.requester(placedBy)}</span></> },
+    {
+      title: texts.placed,
+      className: 'when',
+      cell: ({ placedAt, placedBy }) => (
+        <>
+          <Time at={placedAt} />
+          <span className="line quiet">{actor.requester(placedBy)}</span>
+        </>
+      ),
+    },
     {
       title: texts.release,
       className: 'when',
@@ -53,13 +73,25 @@ export const LegalHoldsPage = () => {
   ]
   return (
     <AuditLayout>
-      <Section title={texts.title} description={texts.description} actions={canManage && <Button kind="main" icon={Plus} label={texts.place} onClick={() => setPlacing(true)} />}>
+      <Section
+        title={texts.title}
+        description={texts.description}
+        actions={canManage && <Button kind="main" icon={Plus} label={texts.place} onClick={() => setPlacing(true)} />}
+      >
         <FilterBar>
           <SelectFilter name="active" label={fields.status} options={texts.statuses} />
         </FilterBar>
         <QueryResult query={query}>
           {(data) => (
-            <Table label={texts.title} columns={columns} rows={flattenPages(data).filter(({ holdId }) => holdIds?.split(',').includes(holdId) ?? true)} keyOf={({ holdId }) => holdId} pageSize={20} emptyText={texts.empty} emptyIcon={Scale} />
+            <Table
+              label={texts.title}
+              columns={columns}
+              rows={flattenPages(data).filter(({ holdId }) => holdIds?.split(',').includes(holdId) ?? true)}
+              keyOf={({ holdId }) => holdId}
+              pageSize={20}
+              emptyText={texts.empty}
+              emptyIcon={Scale}
+            />
           )}
         </QueryResult>
       </Section>
@@ -102,7 +134,11 @@ const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) => {
 
 const ReleaseHoldDialog = ({ hold: { holdId, roomId, account }, onClose }: { readonly hold: LegalHold; readonly onClose: () => void }) => {
   const texts = useUiStrings().legalHolds
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/legal-holds/{holdId}/release', useRefetchAndClose('/v1/legal-holds', onClose))
+  const { mutate, error, isPending } = api.useMutation(
+    'post',
+    '/v1/legal-holds/{holdId}/release',
+    useRefetchAndClose('/v1/legal-holds', onClose),
+  )
   return (
     <Dialog title={texts.releaseTitle} onClose={onClose}>
       <p>{texts.releaseDetail(roomId ?? account ?? '')}</p>

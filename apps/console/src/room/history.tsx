@@ -7,7 +7,15 @@ import { QueryResult, Section } from '../components/page.js'
 import { Badge, getFieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, ImportedBadge, type HistoryEntry, type RoomSectionProps } from './shared.js'
+import {
+  TimeOrRange,
+  wasRecordedLate,
+  usePointInTimeParams,
+  ActorLabel,
+  ImportedBadge,
+  type HistoryEntry,
+  type RoomSectionProps,
+} from './shared.js'
 import { useOwnerTrail } from './owner-trail.js'
 import { HistoryEntryDetails } from './evidence.js'
 
@@ -93,7 +101,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
         <strong>{eventTypes[main.type as keyof typeof eventTypes] ?? main.type}</strong>
         {outcome && <Badge>{eventTypes[outcome.type as keyof typeof eventTypes]}</Badge>}
         {unreportedOwner && <Badge tone="warn">{rooms.flags.gap}</Badge>}
-{'imported' in main && main.imported && <ImportedBadge />}
+        {'imported' in main && main.imported && <ImportedBadge />}
         {main.late && <Badge tone="warn">{rooms.flags.late}</Badge>}
         {main.afterDestroy && <Badge tone="warn">{history.afterDestroy}</Badge>}
       </span>

@@ -4,7 +4,15 @@ import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, usePointInTimeParams, useSelectedLife, ActorLabel, ImportedBadge, type RoomSectionProps } from './shared.js'
+import {
+  TimeOrRange,
+  wasRecordedLate,
+  usePointInTimeParams,
+  useSelectedLife,
+  ActorLabel,
+  ImportedBadge,
+  type RoomSectionProps,
+} from './shared.js'
 import { BroadcastPicker } from './broadcast-picker.js'
 import { EvidenceLinks } from './evidence-links.js'
 import { OwnerTimeline } from './owner-timeline.js'
@@ -101,7 +109,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
               {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
               {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
               {link !== 'inferred' && !imported && sources[source]}
-{imported && <ImportedBadge />}
+              {imported && <ImportedBadge />}
             </span>
             {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
             {wasRecordedLate(since, recordedAt) && (

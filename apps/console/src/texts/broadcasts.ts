@@ -35,7 +35,10 @@ export const broadcastsPageTexts = {
       'Room entries are not unique viewers: a viewer who returns is counted again. The vendor reports room entries, gifts, and likes when a broadcast ends. They count toward that day, and toward the account that owned the room longest.',
       '观看人次按进入房间的次数计算，同一观众再次进入会重复计数。观看人次、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
     ],
-    stillOpen: ['Includes broadcasts that are still open. They count up to now, even if the end was never reported.', '包含尚未结束的直播。即使只是结束回调丢失，也会计到当前时间。'],
+    stillOpen: [
+      'Includes broadcasts that are still open. They count up to now, even if the end was never reported.',
+      '包含尚未结束的直播。即使只是结束回调丢失，也会计到当前时间。',
+    ],
     includesIdleTime: ['includes idle time', '含空闲时间'],
     exports: {
       day: ['Export daily totals', '导出每日合计'],

@@ -21,6 +21,14 @@ export const callbacksPageTexts = {
       'Other callbacks are arriving, and the ledger has recorded what the checks found. Last detected:',
       '其他回调正常到达，核对时发现的变化也已记录。最近一次发现：',
     ],
+    inboxBacklog: (count: number) => [
+      `${pluralize(count, 'callback is', 'callbacks are')} waiting in the inbox`,
+      `收件箱中有 ${formatNumber(count)} 个回调在等待`,
+    ],
+    inboxDetail: [
+      'The inbox is safe on disk. Its callbacks appear in rooms and totals once the event store has taken them. Waiting since:',
+      '收件箱已安全写入磁盘。事件存储接收这些回调后，它们才会体现在房间和合计中。最早收到于：',
+    ],
     callbackUrl: ['Callback URL', '回调 URL'],
     lastReceived: ['Last received', '最近收到'],
     recent: (count: number) => [`Recent callbacks (${formatNumber(count)})`, `最近的回调（${formatNumber(count)} 个）`],
@@ -45,6 +53,7 @@ export const callbacksPageTexts = {
       duplicate: ['Duplicate', '重复'],
       ignored: ['Ignored', '已忽略'],
       kept: ['Stored', '已存储'],
+      inbox: ['Sent to inbox', '已存入收件箱'],
       quarantined: ['Quarantined', '已隔离'],
       refused: ['Rejected', '已拒绝'],
       failed: ['Failed', '失败'],

@@ -34,7 +34,10 @@ export const commonTexts = {
       '事件没有丢失。索引更新完成后即可查看列表和合计。',
     ],
     waiting: ['Waiting for the index…', '正在等待索引…'],
-    expired: (before: string) => [`Records from before ${before} have expired under the retention policy, so results for that time may be incomplete.`, `${before} 之前的记录已按保留策略过期，那段时间的结果可能不完整。`],
+    expired: (before: string) => [
+      `Records from before ${before} have expired under the retention policy, so results for that time may be incomplete.`,
+      `${before} 之前的记录已按保留策略过期，那段时间的结果可能不完整。`,
+    ],
   },
   rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
   printIncomplete: (rows: number) => [
@@ -50,6 +53,11 @@ export const commonTexts = {
     retry: ['Try again', '重试'],
     unreachable: ['The service is unreachable', '无法连接服务'],
     unreachableDetail: ['Check your network connection.', '请检查网络连接。'],
+    foreignResponse: ['The response did not come from Room Ledger', '此响应并非来自 Room Ledger'],
+    foreignResponseDetail: [
+      'A gateway may need you to sign in again. Reload the page, and then try again.',
+      '网关可能需要您重新登录。请重新加载页面后再试。',
+    ],
     staleData: (at: string) => [`Showing data from ${at}.`, `此处显示的是 ${at} 的内容。`],
     forbidden: ['You do not have permission to do this', '您没有执行此操作的权限'],
     scopeMissing: (scope: string) => [

@@ -85,8 +85,16 @@ export const eventsPageTexts = {
     SubjectErased: ['An account was erased from this room’s events.', '已从此房间的事件中抹除一个账号。'],
     other: (type: string) => [`The ledger recorded an event of type ${type}.`, `账本记录了一个 ${type} 类型的事件。`],
   },
-  importedDetail: ['This event came from an imported file, so it is only as trustworthy as that file.', '此事件来自导入的文件，其可信度取决于该文件。'],
-sources: { imported: ['Imported', '导入'], callback: ['Callback', '回调'], command: ['Command', '命令'], reconciliation: ['Vendor check', '向服务商核对'] },
+  importedDetail: [
+    'This event came from an imported file, so it is only as trustworthy as that file.',
+    '此事件来自导入的文件，其可信度取决于该文件。',
+  ],
+  sources: {
+    imported: ['Imported', '导入'],
+    callback: ['Callback', '回调'],
+    command: ['Command', '命令'],
+    reconciliation: ['Vendor check', '向服务商核对'],
+  },
   actor: {
     requestedBy: (id: string, onBehalfOf?: string) => [
       onBehalfOf ? `Requested by ${id} on behalf of ${onBehalfOf}` : `Requested by ${id}`,

@@ -23,15 +23,24 @@ export const onAirTexts = {
     atTime: (at: string) => [`On air on ${at}:`, `${at} 在麦：`],
     nobody: ['nobody', '无人'],
     possibly: (account: string) => [`possibly ${account}`, `可能有 ${account}`],
-    doubtful: ['Time on air may be wrong for some broadcasts. Check the marked ones before you pay.', '部分直播的在麦时长可能不准确，结算前请核对带标记的场次。'],
+    doubtful: [
+      'Time on air may be wrong for some broadcasts. Check the marked ones before you pay.',
+      '部分直播的在麦时长可能不准确，结算前请核对带标记的场次。',
+    ],
     warnings: {
       'owner-never-seated': {
         title: ['owner not seated', '房主未上麦'],
-        detail: ['An owner never took a seat. If they streamed through a bot, the time counts toward the bot’s account.', '房主从未上麦。如果通过机器人推流，时长会计入机器人的账号。'],
+        detail: [
+          'An owner never took a seat. If they streamed through a bot, the time counts toward the bot’s account.',
+          '房主从未上麦。如果通过机器人推流，时长会计入机器人的账号。',
+        ],
       },
       'report-missing': {
         title: ['report missing', '缺少上报'],
-        detail: ['A seat or presence report was lost, so time on air may be too long or too short.', '有麦位或在线状态的上报丢失，在麦时长可能偏多或偏少。'],
+        detail: [
+          'A seat or presence report was lost, so time on air may be too long or too short.',
+          '有麦位或在线状态的上报丢失，在麦时长可能偏多或偏少。',
+        ],
       },
     },
     wholeBroadcast: ['whole broadcast', '全场'],

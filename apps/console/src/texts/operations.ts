@@ -64,7 +64,10 @@ export const operationsPageTexts = {
     all: ['All operations', '全部操作'],
     onBehalfOf: (person: string) => [`Commands on behalf of ${person}`, `代表 ${person} 发出的命令`],
     sentWith: (id: string) => [`Commands sent with the credential ${id}`, `使用凭证 ${id} 发出的命令`],
-    noMatchForKey: (id: string) => [`No matching commands were sent with a credential named ${id}`, `名为 ${id} 的凭证没有发出过符合条件的命令`],
+    noMatchForKey: (id: string) => [
+      `No matching commands were sent with a credential named ${id}`,
+      `名为 ${id} 的凭证没有发出过符合条件的命令`,
+    ],
     noMatch: ['No operations match these filters', '没有符合条件的操作'],
   },
 }

@@ -3,14 +3,20 @@ import { formatNumber, pluralize } from './format.js'
 export const privacyTexts = {
   legalHolds: {
     title: ['Legal holds', '法律保全'],
-    description: ['A hold keeps the records of a room or an account from being erased or expiring.', '保全期间，房间或账号的记录不会被抹除，也不会过期。'],
+    description: [
+      'A hold keeps the records of a room or an account from being erased or expiring.',
+      '保全期间，房间或账号的记录不会被抹除，也不会过期。',
+    ],
     empty: ['No legal holds', '没有法律保全'],
     place: ['Place hold', '设置保全'],
     covers: ['Applies to', '保全对象'],
     kinds: { roomId: ['Room', '房间'], account: ['Account', '账号'] },
     details: {
       roomId: ['The hold covers all of the room’s events, including future ones.', '保全涵盖该房间的所有事件，包括今后的事件。'],
-      account: ['The hold covers every room in which an event names the account, including future ones.', '保全涵盖有事件涉及该账号的所有房间，包括今后的房间。'],
+      account: [
+        'The hold covers every room in which an event names the account, including future ones.',
+        '保全涵盖有事件涉及该账号的所有房间，包括今后的房间。',
+      ],
     },
     placed: ['Placed', '设置时间'],
     statuses: { true: ['Active', '生效中'], false: ['Released', '已解除'] },
@@ -21,7 +27,10 @@ export const privacyTexts = {
       `解除后，如无其他保全，${subject} 的记录即可被抹除，也可能被保留策略永久删除。`,
     ],
     blocksErasure: ['A legal hold prevents this erasure', '法律保全阻止了此次抹除'],
-    blocksErasureDetail: ['Nothing was changed. The account can be erased after these holds are released.', '没有任何改动。解除相关保全后才能抹除此账号。'],
+    blocksErasureDetail: [
+      'Nothing was changed. The account can be erased after these holds are released.',
+      '没有任何改动。解除相关保全后才能抹除此账号。',
+    ],
     viewBlocking: (count: number) => [`View ${pluralize(count, 'hold', 'holds')}`, `查看 ${formatNumber(count)} 项保全`],
   },
   erasures: {

@@ -129,7 +129,20 @@ export const roomTexts = {
       `其间 ${owner} 曾是房主，但该变更没有上报。`,
     ],
     eventCount: (count: number) => [pluralize(count, 'event', 'events'), `${formatNumber(count)} 个事件`],
-    sender: ({ command, receivedFrom, importedBy }: { readonly command: string; readonly receivedFrom: string; readonly importedBy?: string }) =>
-receivedFrom === 'import' ? [`${command}, imported from a file${importedBy ? ` by ${importedBy}` : ''}`, `${command}，${importedBy ? `由 ${importedBy} ` : ''}从文件导入`] : [`${command}, sent by ${receivedFrom}`, `${command}，来自 ${receivedFrom}`],
+    sender: ({
+      command,
+      receivedFrom,
+      importedBy,
+    }: {
+      readonly command: string
+      readonly receivedFrom: string
+      readonly importedBy?: string
+    }) =>
+      receivedFrom === 'import'
+        ? [
+            `${command}, imported from a file${importedBy ? ` by ${importedBy}` : ''}`,
+            `${command}，${importedBy ? `由 ${importedBy} ` : ''}从文件导入`,
+          ]
+        : [`${command}, sent by ${receivedFrom}`, `${command}，来自 ${receivedFrom}`],
   },
 }

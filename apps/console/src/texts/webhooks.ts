@@ -10,6 +10,10 @@ export const webhooksPageTexts = {
     batch: ['Events per delivery (1 to 500)', '每次投递的事件数（1 到 500）'],
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
+    keyRemoved: (id: string) => [
+      `Its API key ${id} was removed. That does not stop deliveries, so delete the webhook if it is not needed.`,
+      `创建它的 API 密钥 ${id} 已被移除，但投递不会因此停止。如不再需要，请删除此 Webhook。`,
+    ],
     failing: ['Failing', '投递失败'],
     failingSince: ['Failing since', '开始失败的时间'],
     nextAttempt: ['Next attempt', '下次尝试'],
