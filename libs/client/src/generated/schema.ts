@@ -2828,6 +2828,8 @@ export interface components {
         | {
             /** @enum {string} */
             result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
+            /** @enum {string} */
+            timeWarning?: 'implausible' | 'no-offset'
           }
         | {
             /** @enum {string} */
@@ -2930,6 +2932,8 @@ export interface components {
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
+      /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
+      keyRemoved: boolean
       position: string
       /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
       lag: number | null
@@ -2967,6 +2971,8 @@ export interface components {
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
+      /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
+      keyRemoved: boolean
       position: string
       /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
       lag: number | null
@@ -7432,6 +7438,7 @@ export interface operations {
            *             "kind": "apiKey",
            *             "id": "dashboard"
            *           },
+           *           "keyRemoved": true,
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "lag": 0,
            *           "oldestWaiting": null,
@@ -7506,6 +7513,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -7589,6 +7597,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -7632,6 +7641,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -7795,6 +7805,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -7864,6 +7875,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -7942,6 +7954,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -8023,6 +8036,7 @@ export interface operations {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
+           *       "keyRemoved": true,
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10517,7 +10531,7 @@ export interface operations {
       }
       400: components['responses']['invalid-request']
       403: components['responses']['forbidden']
-      503: components['responses']['not-ready.overloaded']
+      503: components['responses']['store-unavailable.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
