@@ -12,6 +12,7 @@ import { measureErasure } from './erasure.js'
 import { measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
+import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
 import { measureLongHistories } from './past.js'
 import { measureReads } from './reads.js'
 import { measureRebuild } from './rebuild.js'
@@ -26,6 +27,8 @@ export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]>
 /** The benchmarks, in the order in which they run. */
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   callbacks: measureCallbacks,
+  inbox: measureInboxOverhead,
+  'inbox-drain': measureInboxDrain,
   shapes: measureWorkloadShapes,
   viewers: measureViewerCallbacks,
   past: measureLongHistories,

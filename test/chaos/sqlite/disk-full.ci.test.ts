@@ -96,6 +96,10 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
     await eventually(getReadinessStatus, (status) => status === 200)
     await eventually(sendNext, ({ status }) => status === 200)
     expect(await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).toMatchObject({ status: 202 })
+    await eventually(
+      () => call('GET', '/v1/callbacks'),
+      ({ body }) => body.inbox.waiting === 0,
+    )
     // The search index and the projections were also on the full disk.
     await eventually(
       () => call('GET', '/v1/rooms?q=wanted'),

@@ -61,7 +61,7 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     await world.callback(buildOwnerCallback('deleted', 'dora')).expect(200)
     const { items } = (await world.api('get', '/v1/quarantine').expect(200)).body
     // A real server is shared, so it may contain callbacks from other tests.
-    expect(items.at(-1)).toMatchObject({ why: expect.stringContaining('deleted at the event store') as string })
+    expect(items.at(-1)).toMatchObject({ why: expect.stringContaining('deleted from the event store') as string })
     await world.restart()
     await eventually(async () => (await findListedRoom('other'))?.owner === 'carla' && (await findListedRoom('deleted')) === undefined)
   })

@@ -85,7 +85,8 @@ describe('callbacks while another program locks the store', () => {
     ])
     await expect.poll(() => listForwarded('show')).toEqual([create, seats, destroy])
     expect([listForwarded('lobby').length, listForwarded('gifts').length]).toEqual([1, 1])
-    expect(findFilesContaining(world.directory, 'passer-by')).toEqual([])
+    // Reading the files of a running in-process service would release its SQLite locks.
+    await world.restart({}, () => expect(findFilesContaining(world.directory, 'passer-by')).toEqual([]))
   })
 
   it('are forwarded from the store, in order, if the target was down too', async () => {

@@ -33,17 +33,17 @@ describe('a running service that loses its ledger file', () => {
         renameSync(`${file}.backup`, file)
       },
     ],
-  ])('returns 503 for callbacks, commands, and readiness checks when the file is %s, but keeps serving reads', async (_, loseFile) => {
+  ])('fails commands and readiness checks when the file is %s, but keeps callbacks and serves reads', async (_, loseFile) => {
     expect([(await sendCallback()).status, await getReadinessStatus()]).toEqual([200, 200])
     loseFile()
-    const response = await eventually(sendCallback, ({ status }) => status !== 200)
-    expect(response).toMatchObject({ status: 503, body: { type: '/problems/store-unavailable' } })
-    expect(response.headers['retry-after']).toMatch(/^\d+$/)
+    const response = await eventually(sendCallback, ({ headers }) => headers['ledger-position'] === undefined)
+    expect(response.status).toBe(200)
     await eventually(getReadinessStatus, (status) => status === 503)
     expect((await world.api('post', '/v1/rooms').send({ roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(503)
     expect((await world.api('get', '/v1/rooms/told')).status).toBe(200)
     expect((await world.anonymous.get('/health/live')).status).toBe(200)
-    expect((await sendCallback()).status).toBe(503)
+    await sendCallback().expect(200)
+    expect((await world.api('get', '/v1/callbacks')).body.inbox.waiting).toBe(2)
   })
 
   it('recovers automatically once the file is restored', async () => {

@@ -88,6 +88,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
   const opening = openResources(settings, logger, importApp)
 
   try {
+    using untilStarted = new DisposableStack()
     // Loading code blocks the event loop, so it is finished before the port opens.
     const loading = Promise.all([importApp(), import('./service-port.js')])
     await (earlyInbox ? Promise.race([loading, opening]) : opening)
@@ -96,9 +97,12 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
     const port = cleanup.adopt(await createServicePort(context, earlyInbox ?? openInbox(context), state), closePort)
     if (earlyInbox) {
       const url = await port.listen()
-      cleanup.use(setTimeout(() => port.gateway.startForwarding(), forwardingDelayMs))
+      const continueWithoutStore = (): void => {
+        logger.info(`accepting callbacks at ${url} while the store opens`)
+        port.gateway.startForwarding()
+      }
+      untilStarted.use(setTimeout(continueWithoutStore, forwardingDelayMs))
       options.onAcceptingCallbacks?.(() => closePort(port))
-      logger.info(`accepting callbacks at ${url} while the store opens`)
     }
     const { lifecycle, http } = await createApp({ ...context, resources: await opening }, port)
     const url = await lifecycle.start(http)

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync, type SQLOutputValue } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
-import { inTransaction, isSqliteCorruptionError } from '#store/sqlite-file'
+import { getSqliteResultCode, inTransaction, isSqliteCorruptionError } from '#store/sqlite-file'
 import type { IncomingCallback } from '../callbacks/parse-callback.js'
 
 export interface InboxBacklog {
@@ -100,7 +100,9 @@ export const insertEntries = (db: DatabaseSync, entries: Iterable<InboxEntry>): 
 
 export class InboxDamageError extends Error {}
 
-export const isInboxDamage = (error: unknown): error is Error => error instanceof InboxDamageError || isSqliteCorruptionError(error)
+/** SQLITE_ERROR (1) counts too: the statements are fixed, so they can fail that way only if the file's schema has changed. */
+export const isInboxDamage = (error: unknown): error is Error =>
+  error instanceof InboxDamageError || isSqliteCorruptionError(error) || getSqliteResultCode(error) === 1
 
 /** @throws InboxDamageError */
 export const toEntry = ({ entry, checksum }: Record<string, SQLOutputValue>): InboxEntry => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, renameSync, rmSync, statfsSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
@@ -66,10 +66,16 @@ export class Inbox {
     mkdirSync(options.dataDir, { recursive: true, mode: 0o700 })
     using cleanup = new DisposableStack()
     this.lock = cleanup.use(lockInbox(this.path))
-    if (existsSync(this.path)) {
+    const fileBytes = statSync(this.path, { throwIfNoEntry: false })?.size
+    if (fileBytes === 0) {
+      options.logger.error(
+        { file: this.path },
+        `The inbox ${this.path} has 0 bytes. Either its creation was interrupted, or it is damaged and its callbacks are lost`,
+      )
+    } else if (fileBytes !== undefined) {
       this.withFile((db) => this.loadState(db))
-      this.deleteFileIfEmpty()
     }
+    this.deleteFileIfEmpty()
     cleanup.move()
   }
 

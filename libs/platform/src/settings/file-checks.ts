@@ -102,7 +102,7 @@ export const isTemporaryProblem = (message: string): boolean =>
   /\((ENOSPC|EDQUOT|EIO|ESTALE|ENOTCONN|ETIMEDOUT|EMFILE|ENFILE|ENOMEM|EADDRNOTAVAIL|EAI_AGAIN)\)/.test(message)
 
 /** Matches the service's files in the data directory, except the ledger and the key. This includes read models from earlier releases. */
-const serviceFileNames = /^(directory|audit|projections)\.db|^sandbox/
+const serviceFileNames = /^(directory|audit|projections|inbox)\.db|^sandbox/
 
 /** Checks the data directory and the service's files in it. Returns the first problem, or undefined if there is none. */
 export const checkDataDirectory = (dataDir: string): string | undefined => {

@@ -1,0 +1,126 @@
+import { existsSync } from 'node:fs'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { getInboxPath } from '#ledger/inbox'
+import { StoreUnavailableError, StreamDeleted, type EventStore } from '#store'
+import { buildCreateCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createDataDir, giftHook, openIntake } from './intake-fixture.js'
+
+const time = Date.now() - 3_600_000
+const create = (roomId: string) => buildCreateCallback(roomId, 'anna', time)
+const listStreams = (store: EventStore) => Array.fromAsync(store.readAll(), ({ stream }) => stream)
+
+type Append = () => ReturnType<EventStore['append']>
+const createStore = (intercept: (append: Append, stream: string) => ReturnType<Append>): EventStore => {
+  const store = createMemoryStore()
+  return { ...store, append: (stream, ...rest) => intercept(() => store.append(stream, ...rest), stream) }
+}
+
+describe('the callback intake', () => {
+  it('does not create the inbox file while the store is healthy, even if the process pauses for over a second', async () => {
+    const dataDir = createDataDir()
+    const { send, start } = openIntake(dataDir)
+    start(
+      createStore(async (append) => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200)
+        await new Promise((resolve) => setTimeout(resolve, 1))
+        return append()
+      }),
+    )
+
+    expect(await send(create('a'))).toMatchObject({ kind: 'recorded' })
+    expect(existsSync(getInboxPath(dataDir))).toBe(false)
+  })
+
+  it('records a callback once if its slow append succeeds after it went to the inbox', async () => {
+    const thaw = Promise.withResolvers<void>()
+    const store = createStore((append) => thaw.promise.then(append))
+    const { send, start, intake } = openIntake(createDataDir())
+    start(store)
+
+    const receipts = await Promise.all([send(create('a')), send({ CallbackCommand: giftHook }, { occurrence: 'first', isNew: true })])
+    thaw.resolve()
+    await intake.flush()
+
+    expect(receipts).toMatchObject([{ kind: 'inbox' }, { kind: 'inbox' }])
+    expect((await listStreams(store)).toSorted()).toEqual([`callbackKept-${giftHook}`, 'room-a'])
+  })
+
+  it('records every callback once and in order, whichever appends fail and wherever the process restarts', async () => {
+    const step = fc.record({ room: fc.constantFrom('a', 'b', 'c'), restarts: fc.boolean(), repeats: fc.boolean() })
+    const faults = fc.array(fc.constantFrom('none', 'before', 'after'), { maxLength: 6 })
+    const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), faults, async (steps, [...remainingFaults]) => {
+      const store = createStore(async (append) => {
+        const fault = remainingFaults.shift() ?? 'none'
+        const result = fault === 'before' ? undefined : await append()
+        return fault === 'none' ? result! : Promise.reject(new StoreUnavailableError('down'))
+      })
+      const dataDir = createDataDir()
+      let instance = openIntake(dataDir)
+      const restart = async (): Promise<void> => {
+        await instance.close()
+        instance = openIntake(dataDir)
+        instance.start(store)
+      }
+      for (const [index, { room, restarts, repeats }] of steps.entries()) {
+        await (restarts ? restart() : undefined)
+        const body = buildSeatsCallback(room, { 0: 'anna' }, time + index)
+        await Promise.all([instance.send(body), repeats && instance.send(body)])
+      }
+      while (instance.inbox.hasBacklog) {
+        await restart()
+        await new Promise((resolve) => setImmediate(resolve))
+      }
+
+      const times = await Array.fromAsync(store.readAll(), ({ metadata }) => Date.parse(String(metadata['occurredAt'])) - time)
+      expect(times).toEqual([...steps.keys()])
+    })
+    await fc.assert(property, { numRuns: 25 })
+  })
+
+  it("keeps each room's order in a long backlog, and returns to the store under steady traffic", async () => {
+    const store = createMemoryStore()
+    const { send, start } = openIntake(createDataDir())
+    let count = 0
+    const sendNext = () => send(buildSeatsCallback(`room${count % 3}`, { 0: 'anna' }, time + count++))
+    await Promise.all(Array.from({ length: 1_000 }, sendNext))
+
+    start(store)
+    while ((await sendNext()).kind === 'inbox') {
+      expect(count).toBeLessThan(5_000)
+    }
+
+    const times = await Array.fromAsync(store.readStream('onAir-room0'), ({ metadata }) => String(metadata['occurredAt']))
+    expect(times).toEqual(times.toSorted())
+    expect(await listStreams(store)).toHaveLength(count)
+  })
+
+  it.each([
+    ['rejects its event', /^room-bad/, new TypeError('invalid'), 'Live.CallbackAfterCreateRoom'],
+    ['has lost its stream and its quarantine', /^room-bad|CreateRoom$/, new StreamDeleted('bad'), 'unwritable'],
+  ])('quarantines a callback and drains the rest if the store %s', async (_, badStreams, error, quarantine) => {
+    const store = createStore((append, stream) => (badStreams.test(stream) ? Promise.reject(error) : append()))
+    const { send, start, intake } = openIntake(createDataDir())
+    await Promise.all(['a', 'bad', 'b'].map((roomId) => send(create(roomId))))
+
+    start(store)
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual(['room-a', `callbackQuarantine-${quarantine}`, 'room-b'])
+  })
+
+  it('quarantines a backlog that was received for another application, even with the inbox disabled', async () => {
+    const [dataDir, store] = [createDataDir(), createMemoryStore()]
+    const mistaken = openIntake(dataDir, { sdkAppId: 2 })
+    await mistaken.send(create('a'))
+    await mistaken.close()
+
+    const { start, intake, send } = openIntake(dataDir, { maxBytes: 0 })
+    await expect(send(create('b'))).rejects.toThrow('the inbox is disabled')
+    start(store)
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual(['callbackQuarantine-Live.CallbackAfterCreateRoom'])
+  })
+})

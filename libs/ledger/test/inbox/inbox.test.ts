@@ -1,0 +1,81 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { getInboxPath, InboxInUseError, listDamagedInboxFiles, readInboxBacklog } from '#ledger/inbox'
+import { findFilesContaining, readFilesIn } from '../../../../test/support/file-search.js'
+import { buildCreateCallback } from '../../../../test/support/on-air-steps.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createDataDir, openIntake } from './intake-fixture.js'
+
+const count = 200
+const create = (index: number) => buildCreateCallback(`live_host-${index}.`, `host-${index}.`, Date.now())
+
+const fillInbox = async () => {
+  const dataDir = createDataDir()
+  const instance = openIntake(dataDir)
+  await Promise.all(Array.from({ length: count }, (_, index) => instance.send(create(index), { request: { query: '', headers: {} } })))
+  return { ...instance, dataDir, path: getInboxPath(dataDir) }
+}
+
+describe('the inbox file', () => {
+  it('has no trace of a removed callback while others still wait', async () => {
+    const { inbox, dataDir } = await fillInbox()
+    for (let removed = 30; removed < count; removed += 30) {
+      inbox.removeThrough(removed)
+
+      const text = [...readFilesIn(dataDir).values()].join()
+      expect(Math.min(...Array.from(text.matchAll(/host-(\d+)\./g), ([, index]) => Number(index)))).toBe(removed)
+    }
+    inbox.removeThrough(count)
+    expect(findFilesContaining(dataDir, 'host-')).toEqual([])
+  })
+
+  it('can be counted, but not opened, while it is in use', async () => {
+    const { dataDir } = await fillInbox()
+
+    expect(readInboxBacklog(dataDir).waiting).toBe(count)
+    expect(() => openIntake(dataDir)).toThrow(InboxInUseError)
+  })
+
+  it('is written again if it is deleted while in use', async () => {
+    const { dataDir, path, send } = await fillInbox()
+
+    rmSync(path)
+    await send(create(count))
+
+    expect(readInboxBacklog(dataDir).waiting).toBe(count + 1)
+  })
+
+  const findPage = (bytes: Buffer): number => bytes.indexOf('host-100.\\"') & ~4095
+  it.each<[string, (bytes: Buffer) => Buffer, number]>([
+    ['one byte changed', (bytes) => bytes.fill('X', bytes.indexOf('host-100.\\"'), bytes.indexOf('host-100.\\"') + 1), count - 1],
+    ['one page overwritten', (bytes) => bytes.fill(255, findPage(bytes), findPage(bytes) + 4096), count - 10],
+    ['its end cut off', (bytes) => bytes.subarray(0, findPage(bytes)), 90],
+    ['its header overwritten', (bytes) => bytes.fill(255, 0, 100), 0],
+  ])('is reported, salvaged, and kept with %s', async (_, damage, minSalvaged) => {
+    const { dataDir, path, close } = await fillInbox()
+    await close()
+    writeFileSync(path, damage(readFileSync(path)))
+
+    const store = createMemoryStore()
+    const { send, start, intake, messages } = openIntake(dataDir)
+    await send(create(count))
+    start(store)
+    await intake.flush()
+
+    const owners = await Array.fromAsync(store.readAll(), ({ data }) => data['owner'])
+    expect(owners.length).toBeGreaterThan(minSalvaged)
+    expect(owners).not.toContain('host-100.')
+    expect(owners.at(-1)).toBe(`host-${count}.`)
+    const [damagedFile] = listDamagedInboxFiles(dataDir)
+    expect(messages.join()).toContain(`moved to ${join(dataDir, damagedFile!)}`)
+  })
+
+  it('is reported if it was emptied', async () => {
+    const { dataDir, path, close } = await fillInbox()
+    await close()
+    writeFileSync(path, '')
+
+    expect(openIntake(dataDir).messages.join()).toContain('has 0 bytes')
+  })
+})
