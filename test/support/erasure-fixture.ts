@@ -64,6 +64,16 @@ export const openErasureFixture = async () => {
     return allEvents.filter(({ stream }) => !projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix)))
   }
 
+  /** Returns the store as another instance sees it. A SQLite file has only one writer, so it shares the connection. */
+  const openSecondConnection = async (): Promise<EventStore> => {
+    if (engineUnderTest === 'sqlite') {
+      return store
+    }
+    const otherStore = await connect()
+    onTestFinished(() => otherStore.close())
+    return otherStore
+  }
+
   /** Records the calls to the fake derived file below, which replaces the real derived files and caches. */
   const derivedFileCalls = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
   const derivedFile = {
@@ -89,6 +99,7 @@ export const openErasureFixture = async () => {
     recordLife,
     append,
     events,
+    openSecondConnection,
     close,
   }
 }

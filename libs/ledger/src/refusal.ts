@@ -27,6 +27,8 @@ interface Refusals {
   'legal-hold': { readonly holdIds: readonly string[] }
   /** A legal hold would cover events that this erasure is changing. */
   'erasure-running': { readonly erasureId: string }
+  /** An erasure or a retention batch has not written all its records yet. */
+  'rewrite-running': object
   'unknown-hold': { readonly holdId: string }
   'unknown-erasure': { readonly erasureId: string }
   /** `revision` is -1 if the room is unknown. */

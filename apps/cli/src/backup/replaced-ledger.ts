@@ -1,5 +1,5 @@
 import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
-import { erasuresStream } from '#ledger'
+import { erasuresStream, readLegalHolds, type LegalHold } from '#ledger'
 import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
 import { isSqliteEventStore } from '#store/sqlite'
 import { formatCount, toSingleLine } from '../run-command.js'
@@ -10,6 +10,7 @@ import { readSubscribers, type Subscribers } from './subscribers.js'
 export interface ReplacedLedger {
   readonly subscribers: Subscribers
   readonly lastCheckpoint: SignedCheckpoint | undefined
+  readonly legalHolds: readonly LegalHold[]
   readonly lastRestoreNumber: number
   readonly erasures: readonly RecordedEvent[]
 }
@@ -26,6 +27,7 @@ export const readReplacedLedger = async (path: string): Promise<ReplacedLedger |
   return readLedgerFile(path, async (log) => ({
     subscribers: await readSubscribers(log),
     lastCheckpoint: await readLastCheckpoint(log),
+    legalHolds: await readLegalHolds(log),
     lastRestoreNumber: (await readRestores(log)).at(-1)?.number ?? 0,
     erasures: await readErasures(log),
   })).catch(() => undefined)

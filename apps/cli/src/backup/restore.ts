@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { maxRestoreReasonBytes, readRegisteredSigningKeys, type NoteVerifier, type RestoreRecord } from '#audit'
-import { readLedgerIdentity } from '#ledger'
+import { readLedgerIdentity, readLegalHolds } from '#ledger'
 import { checkDirectoryWritable, findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
 import { createVerifiedCopy, getStagedRestorePath, removeStagedRestore, syncDirectory } from '#store/sqlite'
@@ -11,6 +11,7 @@ import { readLedgerFile } from '../stores.js'
 import { getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
 import { chooseOldDataDestination, moveDataAside } from './move-aside.js'
 import { recordRestore } from './record-restore.js'
+import { describeLostHolds } from './lost-holds.js'
 import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
 import { describeRestoredSubscribers, readSubscribers } from './subscribers.js'
@@ -52,6 +53,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const ledgerKey = await readLedgerFile(stagedFile, (log) => checkIdentity(log, settings))
   const isKeyReplaced = needsKeyFromBackup(settings.audit.signingKeyFile, backup.key, ledgerKey)
   const replaced = await readReplacedLedger(ledgerFile)
+  const lostHolds = describeLostHolds(replaced?.legalHolds, await readLedgerFile(stagedFile, readLegalHolds))
   const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
   const subscriberChanges = describeRestoredSubscribers(await readLedgerFile(stagedFile, readSubscribers), replaced?.subscribers)
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
@@ -59,6 +61,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   // Print the lost erasures now. If a later step is interrupted, a second run cannot list them, because the old ledger has been moved away.
   print(`${lostErasures}\n`)
   print(subscriberChanges)
+  print(lostHolds)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseOldDataDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(

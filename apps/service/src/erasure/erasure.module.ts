@@ -10,13 +10,13 @@ import { erasureProviders } from './erasure.providers.js'
 import { ErasureService } from './erasure.service.js'
 import { ErasuresController } from './erasures.controller.js'
 import { LegalHoldsController } from './legal-holds.controller.js'
-import { RETENTION } from './tokens.js'
+import { ERASURES, RETENTION } from './tokens.js'
 
 /** Erases personal data on request or after the retention period, unless a legal hold covers it, and without invalidating audit proofs. */
 @Module({
   imports: [CallbacksModule, FeedModule, DeliveriesModule],
   controllers: [ErasuresController, LegalHoldsController],
   providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedIdentifierDetector],
-  exports: [RETENTION, ErasurePlanner, ErasureService, ErasureSync, ErasedIdentifierDetector],
+  exports: [ERASURES, RETENTION, ErasurePlanner, ErasureService, ErasureSync, ErasedIdentifierDetector],
 })
 export class ErasureModule {}

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import {
   createNonRoomEvent,
   StoreUnavailableError,
@@ -27,6 +28,7 @@ const resumedStream = 'resumedErasures'
 /** The stream that lists finished retention batches, so that startup does not have to search the log for their events. */
 const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20
+const idlePollIntervalMs = 200
 
 export interface JournalEntry {
   readonly erasureId: string
@@ -157,6 +159,19 @@ export class ErasureJournal {
       ...toEntry(event),
       longRoom: (await this.#decrypt(event)) as RoomExpiry | undefined,
     }))
+  }
+
+  /** Waits until no instance has an unfinished erasure or retention batch. Returns false on timeout. */
+  async waitUntilIdle(timeoutMs: number): Promise<boolean> {
+    const deadline = performance.now() + timeoutMs
+    for (;;) {
+      await this.#store.syncRewrites?.()
+      const isIdle = (await this.listPending()).length === 0 && (await this.listPendingBatches()).length === 0
+      if (isIdle || performance.now() >= deadline) {
+        return isIdle
+      }
+      await delay(idlePollIntervalMs)
+    }
   }
 
   async endBatch({ erasureId, longRoom }: PendingBatch): Promise<void> {

@@ -225,6 +225,11 @@ export class AccountErasureService {
     this.#isAnyRecorded ||= await this.#hasRecords()
   }
 
+  /** Waits until every event that an erasure or retention has rewritten also has its record. Returns false on timeout. */
+  waitForRecords(timeoutMs: number): Promise<boolean> {
+    return this.#journal.waitUntilIdle(timeoutMs)
+  }
+
   /** Resolves when any running compaction has finished. */
   waitForCompaction(): Promise<void> {
     return this.#runner.waitForCompaction()

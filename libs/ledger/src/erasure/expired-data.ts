@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { isRoomNotFound } from '#live-engine'
 import {
+  earlySeatToleranceMs,
   onAirEventTypes,
   findExpiredRoomLives,
   foldRoom,
@@ -23,7 +24,6 @@ import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } fr
 const dayMs = 24 * 3_600_000
 /** Seats that are released this soon after a room has ended belong to that room, and not to the next use of its ID. */
 const onAirGraceMs = 5 * 60_000
-const earlySeatMs = 1_000
 /** The suffix of the stream that receives an expired room's seat and presence events, as in `emptied-{uuid}-onAir`. */
 export const expiredOnAirStreamSuffix = '-onAir'
 
@@ -124,7 +124,7 @@ export const planRoomExpiry = async (
   }
   const { lives, until, count, nextLifeStart, eventIds } = expiredLives
   // A seat that was taken just before the next create, and after the last expired broadcast, counts for the next broadcast.
-  const nextLifeSeatsFromMs = Math.max(Date.parse(nextLifeStart) - earlySeatMs, Date.parse(until) + 1)
+  const nextLifeSeatsFromMs = Math.max(Date.parse(nextLifeStart) - earlySeatToleranceMs, Date.parse(until) + 1)
   const onAirBefore = new Date(Math.min(nextLifeSeatsFromMs, Date.parse(nextLifeStart), Date.parse(cutoff))).toISOString()
   const onAir = await selectOnAirEvents(log, roomId, onAirBefore)
   const ranges = toRanges(events.filter(({ id }) => eventIds.has(id)).map(({ revision }) => revision))

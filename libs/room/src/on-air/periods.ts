@@ -29,7 +29,7 @@ export interface RoomLifeBounds {
 }
 
 /** The vendor stamps seats and rooms separately, so a host's first seat can be dated slightly before the room's creation. */
-const earlySeatToleranceMs = 1000
+export const earlySeatToleranceMs = 1000
 
 /** The maximum time that the vendor takes to detect a lost heartbeat. Detection takes between 90 and 110 seconds. */
 const heartbeatTimeoutMs = 110_000

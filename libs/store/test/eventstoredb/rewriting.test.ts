@@ -100,6 +100,14 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await collect(other.readStream('room-shared'))).toEqual(rewrittenEvents)
   })
 
+  it('does not move a stream that has received a newer event', async () => {
+    const { store, other } = await start()
+    const replacements = (await collect(store.readStream('room-ann'))).map((before) => anonymize(before))
+    await appendOk(other, 'room-ann', [numberedEvent(4)])
+    expect(await store.rewrite!(replacements)).toBe(false)
+    expect(await collect(store.readStream('room-ann'))).toHaveLength(5)
+  })
+
   it('reports a rewrite only to subscribers that have already received the original events', async () => {
     const { store, other } = await start()
     const readBatches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {

@@ -5,7 +5,7 @@ import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
-/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, erasures, and restores. */
+/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, erasures, restores, and holds. */
 const auditedTypes = [
   ...roomEventTypes,
   ...onAirEventTypes,
@@ -19,6 +19,8 @@ const auditedTypes = [
   'Emptied',
   'LivesEmptied',
   'RestoreAcknowledged',
+  'LegalHoldPlaced',
+  'LegalHoldReleased',
 ]
 
 export class ExportEventsDto {

@@ -2,10 +2,11 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
-import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
+import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type AccountErasureService, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import { readLastOwnEvent, type EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { ERASURES } from '../../erasure/tokens.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
@@ -27,6 +28,7 @@ export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult>
   }
 }
 
+const maxErasureWaitMs = 10_000
 const afterNotInExport = invalidFieldError('after', 'is not the ID of an event in this export')
 
 @QueryHandler(ExportEventsQuery)
@@ -36,6 +38,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
+    @Inject(ERASURES) private readonly erasures: AccountErasureService,
     private readonly checkpoints: CheckpointsService,
     private readonly erasurePlanner: ErasurePlanner,
   ) {}
@@ -45,6 +48,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const refusal = checkOptions(options)
     if (refusal) {
       return refusal
+    }
+    // An erased event without its record would look as if it had been tampered with.
+    if (!(await this.erasures.waitForRecords(maxErasureWaitMs))) {
+      return { refused: 'rewrite-running' }
     }
     const restores = await readRestores(this.store)
     if (roomId !== undefined && !(await this.isKnownRoom(roomId, restores))) {

@@ -142,6 +142,11 @@ const problems: {
     type: 'erasure-running',
     detail: `Erasure ${erasureId} is already changing these events, and cannot be stopped. To preserve what remains, place the hold when the erasure is done.`,
   }),
+  'rewrite-running': () => ({
+    type: 'not-caught-up',
+    detail: 'An erasure or retention is rewriting events, so an export would not verify yet. Retry when it has finished.',
+    retryAfter: 5,
+  }),
   'unknown-hold': ({ holdId }) => ({ type: 'not-found', detail: `Legal hold ${JSON.stringify(holdId)} was not found.` }),
   'unknown-erasure': ({ erasureId }) => ({ type: 'not-found', detail: `Erasure ${JSON.stringify(erasureId)} was not found.` }),
   'drift-not-held': ({ state, decision }) => ({

@@ -1,11 +1,12 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { OptionalIdentifier, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
+import { OptionalStoredRoomId } from '../../common/dto/room-id-field.js'
 import { InMemoryPageDto } from '../../common/dto/short-list.js'
 
 @ApiSchema({ name: 'PlaceLegalHoldBody' })
 export class PlaceLegalHoldDto {
-  @OptionalIdentifier(1024, 'The room to preserve. Send either `roomId` or `account`')
+  @OptionalStoredRoomId('The room to preserve. Send either `roomId` or `account`')
   roomId?: string
 
   @OptionalIdentifier(1024, 'The vendor account whose rooms and stored callbacks to preserve')

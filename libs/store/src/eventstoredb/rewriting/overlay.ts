@@ -1,3 +1,4 @@
+import { mapWithoutBlocking } from '#async'
 import {
   chunkForAppend,
   getStreamPrefix,
@@ -43,7 +44,7 @@ type RewriteChunk = {
 }
 
 /** Splits a rewrite into chunks that each fit in one append. */
-export const splitRewriteIntoChunks = (rewritingId: string, replacements: readonly EventReplacement[]): readonly RewriteChunk[] => {
+export const splitRewriteIntoChunks = async (rewritingId: string, replacements: readonly EventReplacement[]): Promise<readonly RewriteChunk[]> => {
   const events = replacements.map(({ before, after: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,
@@ -59,7 +60,8 @@ export const splitRewriteIntoChunks = (rewritingId: string, replacements: readon
     }
   }
   const streams = [...new Set(replacements.flatMap(({ before, after }) => [before.stream, after.stream]))]
-  const chunks = chunkForAppend(events, (event) => JSON.stringify(event).length)
+  const sizes = new Map(await mapWithoutBlocking(events, (event) => [event, JSON.stringify(event).length] as const))
+  const chunks = chunkForAppend(events, (event) => sizes.get(event)!)
   return chunks.map((chunk, index) => ({
     rewritingId,
     events: chunk,

@@ -4,6 +4,7 @@ import { KeyedMutex } from '#async'
 import {
   createNonRoomEvent,
   StoreUnavailableError,
+  StreamAccessDeniedError,
   UnreadableLedgerError,
   type EventStore,
   type ExpectedRevision,
@@ -149,16 +150,31 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     return result.ok ? { ...result, revision: result.revision + shift } : { ok: false, expected, actual: result.actual + shift }
   }
 
+  const hasRevision = async (stream: string, revision: number): Promise<boolean> => {
+    try {
+      return (await readLastRevision(stream)) >= revision
+    } catch (error) {
+      // An ACL must not keep a stream from being erased.
+      if (error instanceof StreamAccessDeniedError) {
+        return false
+      }
+      throw error
+    }
+  }
+
   const rewrite: EventStore['rewrite'] = (replacements) =>
     mutex.runExclusive('rewrite', async () => {
       if (replacements.length === 0) {
         return true
       }
-      for (const chunk of splitRewriteIntoChunks(randomUUID(), replacements)) {
+      for (const chunk of await splitRewriteIntoChunks(randomUUID(), replacements)) {
         const event = createNonRoomEvent('EventsRewritten', chunk, new Date().toISOString())
         let isWritten = false
         while (!isWritten) {
-          if (!replacements.every(({ before }) => overlay.isCurrent(before))) {
+          const hasNewerEvents = await Promise.all((chunk.moved ?? []).map(({ from, end }) => hasRevision(from, end)))
+          // A rewrite takes effect with its last chunk, so only that chunk can conflict.
+          const isOutdated = chunk.streams !== undefined && !replacements.every(({ before }) => overlay.isCurrent(before))
+          if (isOutdated || hasNewerEvents.includes(true)) {
             return false
           }
           const expectedRevision = overlayRevision
