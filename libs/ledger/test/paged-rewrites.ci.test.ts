@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { toMerkleLeaf } from '#audit'
 import { markForeignEvents, type EventStore, type RecordedEvent } from '#store'
-import { expectErasuresRecorded, forEachWrite, openErasureFixture, pollOptions, serializeEvents, type ErasureFixture } from '../../../test/support/erasure-fixture.js'
+import {
+  expectErasuresRecorded,
+  forEachWrite,
+  openErasureFixture,
+  pollOptions,
+  serializeEvents,
+  type ErasureFixture,
+} from '../../../test/support/erasure-fixture.js'
 import { withWriteFault } from '../../../test/support/faulty-store.js'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { eventsPerPage } from '../src/erasure/stream-pages.js'
@@ -12,7 +19,11 @@ import { appendDrafts, createInstance, request, type EventDraft } from '../../..
 const recordLongLife = ({ store, account }: ErasureFixture, roomId: string, length: number): Promise<void> =>
   appendDrafts(store, `room-${roomId}`, [
     ['RoomCreated', { roomId, owner: account, info: {} }, 0],
-    ...Array.from({ length: length - 3 }, (_, index): EventDraft => ['RoomUpdated', { roomId, info: { roomName: `Part ${index}` } }, 1 + (index % 97)]),
+    ...Array.from({ length: length - 3 }, (_, index): EventDraft => [
+      'RoomUpdated',
+      { roomId, info: { roomName: `Part ${index}` } },
+      1 + (index % 97),
+    ]),
     ['OwnerChanged', { roomId, from: account, to: 'ben' }, 100],
     ['RoomDestroyed', { roomId, cause: 'DestroyByUser' }, 101],
   ])
@@ -31,7 +42,9 @@ describe('a room that takes several pages', () => {
       await recordLongLife(fixture, `live_${account}`, 520)
       const before = await fixture.events()
       const { faultyStore, hasFailed } = withWriteFault(store, { ...fault, isPersistent: true })
-      await createInstance(fixture, faultyStore).erasures.erase({ ...request, account, mentions: 'keep' }).catch(() => undefined)
+      await createInstance(fixture, faultyStore)
+        .erasures.erase({ ...request, account, mentions: 'keep' })
+        .catch(() => undefined)
       await createInstance(fixture, store).erasures.resume()
 
       const moved = await Array.fromAsync(store.readStream('room-live_erased:1', { limit: 520 }))
@@ -44,23 +57,26 @@ describe('a room that takes several pages', () => {
     })
   })
 
-  it.each([{ isInUse: false }, { isInUse: true }])('expires completely after a crash between pages (in use: $isInUse)', async ({ isInUse }) => {
-    const fixture = await openErasureFixture()
-    const { store, account } = fixture
-    await recordLongLife(fixture, 'show', 1_100)
-    await appendDrafts(store, 'room-show', isInUse ? [['RoomCreated', { roomId: 'show', owner: 'ben', info: {} }, 200]] : [])
-    const { faultyStore, hasFailed } = withWriteFault(store, { write: 3, when: 'after', isPersistent: true })
-    const { retention } = createInstance(fixture, faultyStore, ['show'])
-    retention.start()
-    await expect.poll(hasFailed, pollOptions).toBe(true)
-    await retention.stop()
-    expect((await fixture.events()).filter(({ type }) => type === 'Emptied')).toHaveLength(2 * eventsPerPage)
+  it.each([{ isInUse: false }, { isInUse: true }])(
+    'expires completely after a crash between pages (in use: $isInUse)',
+    async ({ isInUse }) => {
+      const fixture = await openErasureFixture()
+      const { store, account } = fixture
+      await recordLongLife(fixture, 'show', 1_100)
+      await appendDrafts(store, 'room-show', isInUse ? [['RoomCreated', { roomId: 'show', owner: 'ben', info: {} }, 200]] : [])
+      const { faultyStore, hasFailed } = withWriteFault(store, { write: 3, when: 'after', isPersistent: true })
+      const { retention } = createInstance(fixture, faultyStore, ['show'])
+      retention.start()
+      await expect.poll(hasFailed, pollOptions).toBe(true)
+      await retention.stop()
+      expect((await fixture.events()).filter(({ type }) => type === 'Emptied')).toHaveLength(2 * eventsPerPage)
 
-    await createInstance(fixture, store, [], { days: 0 }).retention.resume()
-    const events = await fixture.events()
-    expect(serializeEvents(events)).not.toMatch(new RegExp(`${account}|encrypted`))
-    expectErasuresRecorded(events, 1_100)
-  })
+      await createInstance(fixture, store, [], { days: 0 }).retention.resume()
+      const events = await fixture.events()
+      expect(serializeEvents(events)).not.toMatch(new RegExp(`${account}|encrypted`))
+      expectErasuresRecorded(events, 1_100)
+    },
+  )
 
   it('starts again under its old name if it is created during the rename', async () => {
     const fixture = await openErasureFixture()
@@ -93,8 +109,17 @@ it('does not empty a room that is created again just before the write', async ()
 it('searches the log once to erase a viewer, and then reads only their own gifts', async () => {
   const fixture = await openErasureFixture()
   const { store, account } = fixture
-  const toGift = (sender: string): EventDraft => ['CallbackKept', { command: 'Gift' }, 0, { callback: { body: `{"From_Account":"${sender}"}` } }]
-  await appendDrafts(store, 'callbackKept-Gift', Array.from({ length: 3_000 }, (_, index) => toGift(index % 1_000 === 7 ? account : 'ben')))
+  const toGift = (sender: string): EventDraft => [
+    'CallbackKept',
+    { command: 'Gift' },
+    0,
+    { callback: { body: `{"From_Account":"${sender}"}` } },
+  ]
+  await appendDrafts(
+    store,
+    'callbackKept-Gift',
+    Array.from({ length: 3_000 }, (_, index) => toGift(index % 1_000 === 7 ? account : 'ben')),
+  )
   let eventsRead = 0
   const countingStore = markForeignEvents(store, () => void (eventsRead += 1))
 
@@ -125,7 +150,10 @@ it('never writes to a stream that has only the events of another application, an
 it('infers the cutoff of a batch that an earlier release ran', async () => {
   const fixture = await openErasureFixture()
   await appendDrafts(fixture.store, 'erasing', [['RoomsEmptied', { erasureId: 'e1' }, 0, { recordedAt: '2026-03-31T00:00:00.000Z' }]])
-  for (const [days, cutoff] of [[30, '2026-03-01'], [0, '2026-03-30']] as const) {
+  for (const [days, cutoff] of [
+    [30, '2026-03-01'],
+    [0, '2026-03-30'],
+  ] as const) {
     const { retention } = createInstance(fixture, fixture.store, [], { days })
     await retention.resume()
     expect(retention.expiredBefore()).toBe(`${cutoff}T00:00:00.000Z`)

@@ -13,6 +13,7 @@ import { measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
+import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureLongHistories } from './past.js'
 import { measureReads } from './reads.js'
 import { measureRebuild } from './rebuild.js'
@@ -44,6 +45,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
   erasure: measureErasure,
+  'erasure-long-room': measureLongRoomErasure,
+  'erasure-gifts': measureGiftErasure,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,
   console: measureConsole,

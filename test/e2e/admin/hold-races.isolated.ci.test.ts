@@ -25,9 +25,19 @@ describe('a legal hold that is placed on a second instance', () => {
     const readRoom = async () => (await fixture.events()).filter(({ stream }) => stream === `room-${roomId}`)
     const beginErasureAndCrash = () => {
       const { faultyStore } = withWriteFault(fixture.store, { write: 2, when: 'before', isPersistent: true })
-      return createInstance(fixture, faultyStore).erasures.erase({ ...request, account: fixture.account }).catch(() => undefined)
+      return createInstance(fixture, faultyStore)
+        .erasures.erase({ ...request, account: fixture.account })
+        .catch(() => undefined)
     }
-    return { fixture, roomId, otherStore, other: createInstance(fixture, otherStore), readRoom, before: await readRoom(), beginErasureAndCrash }
+    return {
+      fixture,
+      roomId,
+      otherStore,
+      other: createInstance(fixture, otherStore),
+      readRoom,
+      before: await readRoom(),
+      beginErasureAndCrash,
+    }
   }
 
   it('stops an erasure that has already been planned', async () => {

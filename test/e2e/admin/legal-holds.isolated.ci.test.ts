@@ -76,7 +76,14 @@ describe('legal holds', () => {
 
   it('rejects an erasure and its dry run if they would change a covered event, and changes nothing', async () => {
     const before = await world.store.events('room-')
-    const holdByAccount = { anna: roomHoldId, gus: roomHoldId, emil: roomHoldId, xyzzy: accountHoldId, ben: accountHoldId, dora: accountHoldId }
+    const holdByAccount = {
+      anna: roomHoldId,
+      gus: roomHoldId,
+      emil: roomHoldId,
+      xyzzy: accountHoldId,
+      ben: accountHoldId,
+      dora: accountHoldId,
+    }
     for (const [account, holdId] of Object.entries(holdByAccount)) {
       for (const query of ['', '?dryRun=true']) {
         expect((await erase(account, query).expect(409)).body).toMatchObject({ type: '/problems/legal-hold', holdIds: [holdId] })

@@ -5,7 +5,13 @@ import { fastifyOptions } from '#platform'
 import { RewriteJob } from '../../../libs/ledger/src/erasure/rewrite-job.js'
 import { callProgram } from '../../support/call-program.js'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, describePeriods, sendCallbacks } from '../../support/on-air-steps.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildSeatsCallback,
+  describePeriods,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { buildTestSettings } from '../../support/test-settings.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 

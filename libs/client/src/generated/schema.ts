@@ -1773,7 +1773,7 @@ export interface components {
       mentions?: 'replace' | 'keep'
     }
     PlaceLegalHoldBody: {
-      /** @description The room to preserve. Send either `roomId` or `account`. At most 1024 bytes. */
+      /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
       roomId?: string
       /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
       account?: string
@@ -8629,7 +8629,7 @@ export interface operations {
         from?: string
         /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
-        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied, RestoreAcknowledged. */
+        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied, RestoreAcknowledged, LegalHoldPlaced, LegalHoldReleased. */
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean

@@ -129,7 +129,10 @@ describe('rewriting events on EventStoreDB', () => {
       ids: originalEvents.map(({ id }, index) => [id, rewrittenEvents[index]!.id]),
       positions: originalEvents.map(({ position }) => position),
     }
-    expect((await following).map(({ events, rewritten }) => [events, rewritten])).toEqual([[[], change]])
+    // A subscriber that has caught up before the rewrite first receives an empty batch.
+    expect((await following).filter(({ position }) => position > head).map(({ events, rewritten }) => [events, rewritten])).toEqual([
+      [[], change],
+    ])
     expect((await readBatches(head, head + 1n)).map(({ rewritten }) => rewritten)).toEqual([change])
     const allBatches = await readBatches(-1n, await store.head())
     expect(allBatches.flatMap(({ events }) => events).slice(0, 4)).toEqual(rewrittenEvents)

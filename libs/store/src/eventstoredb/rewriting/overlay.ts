@@ -44,7 +44,10 @@ type RewriteChunk = {
 }
 
 /** Splits a rewrite into chunks that each fit in one append. */
-export const splitRewriteIntoChunks = async (rewritingId: string, replacements: readonly EventReplacement[]): Promise<readonly RewriteChunk[]> => {
+export const splitRewriteIntoChunks = async (
+  rewritingId: string,
+  replacements: readonly EventReplacement[],
+): Promise<readonly RewriteChunk[]> => {
   const events = replacements.map(({ before, after: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,
