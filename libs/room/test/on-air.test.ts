@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
-import { buildOnAirPeriods, getOccupiedSeats, sumOnAirTime, type RoomLifeBounds, type OnAirEvent } from '../src/index.js'
+import { buildOnAirPeriods, getOccupiedSeats, replayOnAirEvents, sumOnAirTime, type RoomLifeBounds, type OnAirEvent } from '../src/index.js'
 import { arbitraryOnAirEvents } from './on-air-events.js'
 
 const start = Date.UTC(2026, 10, 30, 13)
@@ -100,5 +100,54 @@ describe('the calculation of on-air periods', () => {
       }),
       { numRuns: scaleCaseCount(2000) },
     )
+  })
+})
+
+describe('a seat that is taken before the create', () => {
+  it.each([
+    ['counts from the create if it is up to 1 s early', [seats(-1, { 0: 'anna' })], undefined, [{ since: at(0), until: at(3600) }]],
+    ['is ignored if it is earlier', [seats(-1.002, { 0: 'anna' })], undefined, null],
+    ['belongs to the previous broadcast until that ends', [seats(-0.5, { 0: 'anna' })], at(-0.25), null],
+    ['counts once the previous broadcast has ended', [seats(-0.5, { 0: 'anna' })], at(-0.5), [{ since: at(0) }]],
+    ['does not count if it is left before the create', [seats(-0.25, { 0: null }), seats(-0.5, { 0: 'anna' })], undefined, []],
+    ['is not implied by a freed seat', [seats(-0.5, { 0: null })], undefined, null],
+  ])('%s', (_, events, previousEnd, periods) => {
+    expect(replayOnAirEvents({ ...life, previousEnd }, events, ['anna'])).toMatchObject({ periods })
+  })
+})
+
+describe('on-air warnings', () => {
+  const listWarnings = (events: OnAirEvent[], owners = ['anna']) => replayOnAirEvents(life, events, owners).warnings
+
+  it.each([
+    ['Enter HeartbeatInterrupt HeartbeatRecover Leave Enter', []],
+    ['HeartbeatInterrupt Enter HeartbeatInterrupt Leave', []],
+    ['HeartbeatRecover', ['report-missing']],
+    ['Leave HeartbeatRecover', ['report-missing']],
+    ['HeartbeatInterrupt HeartbeatInterrupt', ['report-missing']],
+    ['Leave HeartbeatInterrupt', ['report-missing']],
+    ['Enter Enter', ['report-missing']],
+    ['Leave Leave', ['report-missing']],
+  ])('for the reports %s are %j', (causes, warnings) => {
+    const reports = causes.split(' ').map((cause, index) => presence(200 * (index + 1), 'anna', cause))
+    expect(listWarnings([seats(0, { 0: 'anna' }), ...reports])).toEqual(warnings)
+  })
+
+  it("ignore a gap in a viewer's reports, and a report that was stored twice", () => {
+    const reports = [presence(1, 'anna', 'Enter'), presence(1, 'anna', 'Enter'), presence(5, 'ben', 'HeartbeatRecover')]
+    expect(listWarnings([...reports, seats(10, { 0: 'anna', 1: 'ben' })])).toEqual([])
+  })
+
+  it('report a change that a check found, until its callback arrives', () => {
+    const events = [seats(0, { 0: 'anna' }), seats(100, { 0: null }, checkMetadata(50))]
+    expect(listWarnings(events)).toEqual(['report-missing'])
+    expect(listWarnings([...events, seats(70, { 0: null })])).toEqual([])
+  })
+
+  it('report that no owner was seated, or that one was seated only through a bot', () => {
+    expect(listWarnings([])).toEqual([])
+    expect(listWarnings([seats(0, { 0: 'eve' })])).toEqual(['owner-never-seated'])
+    expect(listWarnings([seats(0, { 0: 'ben' })], ['anna', 'ben'])).toEqual([])
+    expect(listWarnings([seats(0, { 0: 'ben', 1: 'live_obs_anna' })], ['anna', 'ben'])).toEqual(['owner-never-seated'])
   })
 })
