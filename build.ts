@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
-import { cpSync, existsSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join, sep } from 'node:path'
+import { cpSync, existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
 // Builds `dist`: the programs with TypeScript, the console with Vite, and the assets that `nest-cli.json` lists.
 // Unlike `nest build`, it does nothing if `dist` is intact and no source has changed, which keeps `npm start` fast.
@@ -21,6 +22,33 @@ const checksumOf = (files: readonly string[]): string =>
   hash('sha256', JSON.stringify(files.toSorted().map((file) => [file, hash('sha256', readFileSync(file))])))
 
 const checksumOfOutput = (): string => checksumOf(listFiles('dist').filter((file) => file !== buildRecord))
+
+/** Bundles the published modules for programs that cannot load ES modules, such as Jest with its default settings. */
+const buildCommonJs = async (): Promise<void> => {
+  const outDir = join('dist', 'commonjs')
+  const { build } = await import('vite')
+  await build({
+    configFile: false,
+    logLevel: 'warn',
+    ssr: { external: true },
+    build: {
+      ssr: true,
+      outDir,
+      rolldownOptions: {
+        input: { client: 'dist/libs/client/src/index.js', 'live-engine': 'dist/libs/live-engine/src/sdk/index.js' },
+        output: { format: 'cjs', entryFileNames: '[name].js', dynamicImportInCjs: false },
+      },
+    },
+  })
+  writeFileSync(join(outDir, 'package.json'), '{ "type": "commonjs" }\n')
+  // TypeScript's default resolution for CommonJS does not support imports such as `#room`, so the copied declarations get relative paths.
+  for (const file of globSync('dist/libs/**/*.d.ts')) {
+    const toRelativePath = (name: string): string => `./${relative(dirname(file), fileURLToPath(import.meta.resolve(name))).replaceAll(sep, '/')}`
+    const copy = join(outDir, relative('dist', file))
+    mkdirSync(dirname(copy), { recursive: true })
+    writeFileSync(copy, readFileSync(file, 'utf8').replaceAll(/(?<=(?:from |import\()['"])#[\w/-]+/g, toRelativePath))
+  }
+}
 
 const { sourceRoot, compilerOptions: nest } = JSON.parse(readFileSync('nest-cli.json', 'utf8')) as {
   readonly sourceRoot: string
@@ -62,6 +90,7 @@ if (!isIntact || lastSources !== checksumOfSources) {
   if (built.includes(false)) {
     process.exit(1)
   }
+  await buildCommonJs()
   // The service reads these files as text at run time.
   for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) {
     cpSync(file, join('dist', file))

@@ -1,15 +1,22 @@
 import openapiTS, { astToString, COMMENT_HEADER } from 'openapi-typescript'
-import { problemTypes } from '#platform'
+// The client has its own package.json, so the repository's `#` imports do not resolve here.
+import { problemTypes } from '../../platform/src/index.js'
+
+interface Schema {
+  readonly $ref?: string
+  readonly required?: readonly string[]
+}
 
 interface Operation {
   readonly operationId: string
   readonly parameters: readonly { readonly name: string; readonly in: string }[]
   readonly requestBody?: object
-  readonly responses: Readonly<Record<string, { readonly content?: object }>>
+  readonly responses: Readonly<Record<string, { readonly content?: Readonly<Record<string, { readonly schema: Schema }>> }>>
 }
 
 interface OpenApiDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
+  readonly components: { readonly schemas: Readonly<Record<string, Schema>> }
 }
 
 /** The JSON Schema of each event type's `data`, by a key such as `OwnerChanged/1`. */
@@ -27,9 +34,9 @@ export const generateClientFiles = async (openApiJson: string, eventSchemas: Eve
   'libs/client/src/generated/event-data.ts': header + (await renderEventData(eventSchemas)),
 })
 
-const renderRoutes = ({ paths }: OpenApiDocument): string => {
+const renderRoutes = ({ paths, components }: OpenApiDocument): string => {
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
-    Object.entries(operations).map(([method, operation]) => [operation.operationId, describeRoute(method, path, operation)]),
+    Object.entries(operations).map(([method, operation]) => [operation.operationId, describeRoute(method, path, operation, components.schemas)]),
   )
   const problemUris = Object.keys(problemTypes).map((name) => `'/problems/${name}'`)
   return `export const routes = ${JSON.stringify(Object.fromEntries(routes))} as const
@@ -37,15 +44,19 @@ const renderRoutes = ({ paths }: OpenApiDocument): string => {
     export type ProblemType = ${problemUris.toSorted().join(' | ')}`
 }
 
-const describeRoute = (method: string, path: string, { parameters, requestBody, responses }: Operation): object => {
+const describeRoute = (method: string, path: string, { parameters, requestBody, responses }: Operation, schemas: Readonly<Record<string, Schema>>): object => {
   const queryNames = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name)
-  const mediaTypes = Object.keys(responses['200']?.content ?? {})
+  const content = Object.entries(responses).find(([status]) => status.startsWith('2'))?.[1].content ?? {}
+  const mediaTypes = Object.keys(content)
+  const jsonSchema = content['application/json']?.schema
   return {
     method,
     path,
     // Without a body, every parameter that is not in the path belongs to the query, so the names are not needed.
     body: requestBody && { except: queryNames },
     isStream: mediaTypes.some((type) => streamedMediaTypes.includes(type)) || undefined,
+    mediaTypes: mediaTypes.join() === 'application/json' ? undefined : mediaTypes,
+    field: (jsonSchema?.$ref ? schemas[jsonSchema.$ref.split('/').at(-1)!] : jsonSchema)?.required?.[0],
   }
 }
 

@@ -7,7 +7,7 @@ export type Problem = components['schemas']['Problem']
 /** Returns whether a request that failed with this HTTP status might succeed later. */
 export const isRetryableStatus = (status: number): boolean => status === 408 || status === 429 || status >= 500
 
-/** Thrown if the service, or a proxy in front of it, responds with an error status. */
+/** Thrown if the service, or a proxy in front of it, responds with an error status, or if a response is not the service's own. */
 export class LedgerError extends Error {
   override readonly name = 'LedgerError'
   readonly status: number
@@ -18,9 +18,9 @@ export class LedgerError extends Error {
   /** The value of the `Retry-After` header. */
   readonly retryAfterSeconds: number | undefined
 
-  constructor(response: Response, body: unknown) {
+  constructor(response: Response, body: unknown, message = `The request failed with status ${response.status}.`) {
     const problem = isProblem(body) ? body : undefined
-    super(problem?.detail ?? `The request failed with status ${response.status}.`)
+    super(problem?.detail ?? message)
     this.status = response.status
     this.type = (problem?.type as ProblemType | undefined) ?? 'about:blank'
     this.problem = problem

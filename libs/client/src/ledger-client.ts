@@ -1,6 +1,7 @@
 import createFetchClient from 'openapi-fetch'
 import type { EventType, FeedEvent } from './feed-event.js'
 import { followEvents, type FollowOptions } from './follow-events.js'
+import { rejectForeignResponses } from './foreign-responses.js'
 import { routes } from './generated/routes.js'
 import type { ListArguments, ListItem, ListOperationId, OperationMethods, OperationResult } from './operation-types.js'
 import { sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
@@ -34,6 +35,7 @@ interface Page {
 /** Creates a client for Room Ledger's HTTP API. */
 export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions): LedgerClient => {
   const http: HttpClient = createFetchClient({ baseUrl: toBaseUrl(url), headers: toAuthHeaders(apiKey), fetch })
+  http.use(rejectForeignResponses)
   const methods = Object.fromEntries(
     Object.entries(routes).map(([id, route]) => [
       id,

@@ -1,17 +1,10 @@
 import type { Client } from 'openapi-fetch'
 import { LedgerConnectionError, LedgerError } from './errors.js'
+import { assertOwnJson } from './foreign-responses.js'
 import type { paths } from './generated/schema.js'
+import type { Route } from './route.js'
 
 export type HttpClient = Client<paths, 'application/json'>
-
-export interface Route {
-  readonly method: string
-  readonly path: string
-  /** Present if the operation has a request body. `except` lists the parameters that go in the query string instead of the body. */
-  readonly body?: { readonly except: readonly string[] }
-  /** True if the response body is returned to the caller as an unread stream. */
-  readonly isStream?: boolean
-}
 
 export type Params = Readonly<Record<string, unknown>>
 
@@ -25,7 +18,7 @@ type UntypedRequest = (method: string, path: string, init: object) => Promise<{ 
 
 /**
  * Sends one request and returns the body of its response.
- * @throws LedgerError if the response has an error status
+ * @throws LedgerError if the response has an error status, or is not the service's own
  * @throws LedgerConnectionError if no complete response arrives
  */
 export const sendRequest = async (http: HttpClient, route: Route, params: Params = {}, options: SendOptions = {}): Promise<unknown> => {
@@ -35,7 +28,7 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
   const init = { params: { path, query }, body, headers: toHeaders(headers), signal, parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
     signal?.throwIfAborted()
-    throw new LedgerConnectionError(cause)
+    throw cause instanceof LedgerError ? cause : new LedgerConnectionError(cause)
   }
 
   const { response, error } = await (http.request as UntypedRequest)(route.method, route.path, init).catch(throwConnectionError)
@@ -49,7 +42,13 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
     return response.body
   }
   const isJson = /[/+]json\b/.test(response.headers.get('Content-Type') ?? '')
-  return (isJson ? response.json() : response.text()).catch(throwConnectionError)
+  if (!isJson) {
+    // `response.text()` would drop the byte order mark that `bom: true` asks for.
+    return new TextDecoder('utf-8', { ignoreBOM: true }).decode(await response.arrayBuffer().catch(throwConnectionError))
+  }
+  const result: unknown = await response.json().catch(throwConnectionError)
+  assertOwnJson(route, response, result)
+  return result
 }
 
 /**
@@ -69,7 +68,7 @@ const splitParams = (route: Route, params: Params): { path: Params; query: Param
     if (route.body && !route.body.except.includes(name)) {
       body[name] = value
     } else {
-      query[name] = toQueryValue(value)
+      query[name] = toQueryValue(name, value)
     }
   }
   return { path, query, body: route.body && body }
@@ -82,12 +81,24 @@ const toHeaders = (headers: NonNullable<SendOptions['headers']>): Headers => {
   return new Headers(Object.entries(headers).filter((header): header is [string, string] => header[1] !== undefined))
 }
 
-/** Formats a `Date` as RFC 3339, and an array as a comma-separated list. The service rejects a repeated parameter. */
-const toQueryValue = (value: unknown): unknown => {
+/** These filters are repeated for each value, because an ID can contain a comma. */
+const repeatedParams = ['roomId', 'owner']
+
+/** Formats a `Date` as RFC 3339, and an array as a comma-separated list or a repeated parameter. */
+const toQueryValue = (name: string, value: unknown): unknown => {
   if (value instanceof Date) {
     return value.toISOString()
   }
-  return Array.isArray(value) ? value.join(',') : value
+  if (!Array.isArray(value)) {
+    return value
+  }
+  if (!repeatedParams.includes(name)) {
+    return value.join(',')
+  }
+  if (value.join('').trim() === '') {
+    throw new TypeError(`${name} needs at least one value. An empty list would remove the filter and return everything.`)
+  }
+  return value
 }
 
 /** Converts a path parameter to a string. Throws if it is empty, `.`, or `..`, because the request would then go to a different route. */

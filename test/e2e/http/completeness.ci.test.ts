@@ -19,7 +19,7 @@ const paths: Record<string, { get?: { operationId: string; parameters: Parameter
 
 const start = Date.now() - 3_600_000
 /** Their content changes with each request or restart, so only their status can be compared. */
-const selfReports = ['getMetrics', 'getReadiness', 'getStatus', 'listAccesses']
+const selfReports = ['getMetrics', 'getReadiness', 'getStatus', 'listAccesses', 'listKeys', 'listProjections']
 
 describe('while the room index is being rebuilt', () => {
   let world: World
@@ -39,6 +39,7 @@ describe('while the room index is being rebuilt', () => {
     const { body: operation } = await steps.create('show').set('Prefer', 'wait=10').expect(200)
     await steps.destroy('show').set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/show').send({ from: 'start' })
+    await world.api('get', '/v1/consumers/show/events').expect(200)
     examples = {
       roomId: 'show', name: 'show', q: 'show', account: 'anna', person: 'anna', step: 'hour', slug: 'not-found', type: 'OwnerChanged', version: '1',
       from: String(start), to: String(start + 120_000), operationId: operation.operationId, eventId: operation.confirmation.eventId,
@@ -72,8 +73,10 @@ describe('while the room index is being rebuilt', () => {
         return []
       }
       const { operationId, parameters } = get
-      const values = operationId === 'proveConsistency' ? { from: '1', to: '2' } : examples
-      const required = parameters.filter((parameter) => parameter.in === 'query' && parameter.required).map(({ name }) => [name, values[name]])
+      const required = parameters.filter((parameter) => parameter.in === 'query' && parameter.required).map(({ name }) => [name, examples[name]])
+      if (operationId === 'proveConsistency') {
+        required.push(['from', '1'], ['to', '2'])
+      }
       const formats = parameters.find(({ name }) => name === 'format')?.schema.enum ?? [undefined]
       return formats.map((format) => {
         const query = new URLSearchParams(format ? [...required, ['format', format]] : required)
