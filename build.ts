@@ -30,10 +30,13 @@ const buildCommonJs = async (): Promise<void> => {
   await build({
     configFile: false,
     logLevel: 'warn',
-    ssr: { external: true },
+    // openapi-fetch is bundled, because its CommonJS build has a different default export.
+    ssr: { noExternal: ['openapi-fetch'] },
     build: {
       ssr: true,
       outDir,
+      ssrEmitAssets: true,
+      license: { fileName: 'licenses.md' },
       rolldownOptions: {
         input: { client: 'dist/libs/client/src/index.js', 'live-engine': 'dist/libs/live-engine/src/sdk/index.js' },
         output: { format: 'cjs', entryFileNames: '[name].js', dynamicImportInCjs: false },
@@ -43,7 +46,8 @@ const buildCommonJs = async (): Promise<void> => {
   writeFileSync(join(outDir, 'package.json'), '{ "type": "commonjs" }\n')
   // TypeScript's default resolution for CommonJS does not support imports such as `#room`, so the copied declarations get relative paths.
   for (const file of globSync('dist/libs/**/*.d.ts')) {
-    const toRelativePath = (name: string): string => `./${relative(dirname(file), fileURLToPath(import.meta.resolve(name))).replaceAll(sep, '/')}`
+    const toRelativePath = (name: string): string =>
+      `./${relative(dirname(file), fileURLToPath(import.meta.resolve(name))).replaceAll(sep, '/')}`
     const copy = join(outDir, relative('dist', file))
     mkdirSync(dirname(copy), { recursive: true })
     writeFileSync(copy, readFileSync(file, 'utf8').replaceAll(/(?<=(?:from |import\()['"])#[\w/-]+/g, toRelativePath))

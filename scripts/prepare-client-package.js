@@ -9,7 +9,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 execFileSync(process.execPath, ['scripts/build.js'], { stdio: ['ignore', process.stderr, process.stderr] })
 
 rmSync('libs/client/dist', { recursive: true, force: true })
-for (const path of ['dist/libs/client', 'dist/commonjs/libs/client', 'dist/commonjs/client.js', 'dist/commonjs/package.json']) {
-  cpSync(path, `libs/client/${path}`, { recursive: true })
+for (const path of ['libs/client', 'commonjs/libs/client', 'commonjs/client.js', 'commonjs/licenses.md', 'commonjs/package.json']) {
+  cpSync(`dist/${path}`, `libs/client/dist/${path}`, { recursive: true })
 }
 cpSync('LICENSE', 'libs/client/dist/LICENSE')

@@ -62,6 +62,7 @@ describe('the build', () => {
     write(`${mainModule}.ts`, 'export const main: number = 1\n')
     write(`${otherModule}.ts`, 'export const other: number = 1\n')
     write('libs/live-engine/src/sdk/index.ts', 'export {}\n')
+    write('libs/client/src/index.ts', 'export {}\n')
     write('apps/console/index.html', '<!doctype html><title>Console</title><script type="module" src="/src/main.tsx"></script>\n')
     write('apps/console/src/main.tsx', `import { title } from './texts.js'\ndocument.title = title\n`)
     write(textsFile, `export const title: string = 'Rooms'\n`)

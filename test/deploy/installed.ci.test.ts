@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { copyFile, cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import packageJson from '../../package.json' with { type: 'json' }
 import { findFreePort } from '../support/free-port.js'
 import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
@@ -32,7 +32,10 @@ const minuteMs = 60_000
 describe.each(sources)('the package, installed from $name into an empty directory', { timeout: 5 * minuteMs }, ({ specifier }) => {
   let directory: string
   const run = async (PATH: string, cwd: string, command: string, ...args: string[]): Promise<string> => {
-    const { stdout } = await promisify(execFile)(command, args, { cwd, env: { PATH, HOME: process.env['HOME'] } })
+    const { stdout } = await promisify(execFile)(command, args, {
+      cwd,
+      env: { PATH, HOME: process.env['HOME'], NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] },
+    })
     return stdout
   }
 
@@ -111,6 +114,15 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
       run(process.env['PATH']!, consumer, join(root, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...flags, 'consumer.ts', 'client.ts')
     await runTsc('--module', 'nodenext')
     await runTsc('--module', 'esnext', '--moduleResolution', 'bundler')
+    await writeFile(join(consumer, 'package.json'), '{"type":"commonjs"}')
+    await runTsc('--module', 'node16')
+    await runTsc('--module', 'commonjs', '--moduleResolution', 'node10', '--ignoreDeprecations', '6.0')
+
+    const script =
+      "[require('room-ledger/client').createLedgerClient({ url: 'https://example.org' }).getRoom, require('room-ledger/live-engine').createClient].map((value) => typeof value).join()"
+    expect(await run(systemPath, consumer, process.execPath, '--no-experimental-require-module', '--print', script)).toBe(
+      'function,function\n',
+    )
 
     const listExports = (name: string) =>
       run(systemPath, consumer, 'node', '--eval', `import('${name}').then((all) => console.log(Object.keys(all).join()))`)
@@ -128,24 +140,26 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     expect(isIncluded('docs/.vitepress')).toBe(false)
   })
 
-  it('runs the example in the guide to building a dashboard', async () => {
-    const guide = join(root, 'docs/how-to/build-a-dashboard.md')
-    const project = await mkdtemp(join(tmpdir(), 'room-ledger-dashboard-'))
-    onTestFinished(() => rm(project, { recursive: true, force: true }))
-    await copyFile(join(directory, tarballName), join(project, tarballName))
-    await run(systemPath, project, 'sh', '-ec', await readCodeBlock(guide, 'npm init -y'))
-    await writeFile(join(project, 'dashboard.mjs'), await readCodeBlock(guide, '// dashboard.mjs'))
-    const service = startExternalProgram('npx', ['room-ledger', 'serve'], { cwd: project, env: { PORT: '0' } })
-    onTestFinished(() => service.kill())
-    const [, url, apiKey] = await vi.waitUntil(() => /Service +(\S+).*API key +(\S+)/s.exec(service.output()), { timeout: 2 * minuteMs })
+  it('turns off the install-time telemetry of its dependencies', async () => {
+    // @scarf/scarf runs this command, and stays silent if any package above it has this setting.
+    const tree = JSON.parse(await run(systemPath, directory, 'npm', 'ls', '@scarf/scarf', '--json', '--long'))
 
-    const commands = (await readCodeBlock(guide, 'node dashboard.mjs')).replace('http://127.0.0.1:3000', url!).replace('…', apiKey!)
-    const dashboard = startExternalProgram('sh', ['-ec', commands], { cwd: project, env: { PATH: systemPath } })
-    onTestFinished(() => dashboard.kill())
-
-    await expect.poll(() => dashboard.output()).toContain(await readCodeBlock(guide, 'The transfer is confirmed'))
-    expect(dashboard.output()).toContain('karaoke-night is owned by carla')
+    expect(tree.dependencies['room-ledger'].scarfSettings).toEqual({ enabled: false })
   })
+
+  // Only the release tier downloads Jest.
+  if (isFullTestRun) {
+    it('works in a Nest 10 project, with its default settings for TypeScript and Jest', async () => {
+      const project = join(directory, 'nest')
+      await cp(join(root, 'test/deploy/support/nest-project'), project, { recursive: true })
+      await copyFile(join(root, 'test/deploy/support/client-types.ts'), join(project, 'client-types.ts'))
+      const clientTarball = await run(systemPath, project, 'npm', 'pack', '--silent', join(root, 'libs/client'))
+      await run(systemPath, project, 'npm', 'install', `./${clientTarball.trim()}`)
+
+      await run(systemPath, project, 'npx', 'tsc', '--noEmit')
+      expect(JSON.parse(await run(systemPath, project, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 3, success: true })
+    })
+  }
 
   it('runs the examples in the guide to receiving callbacks', async () => {
     const guide = join(root, 'docs/how-to/receive-callbacks-in-your-own-service.md')

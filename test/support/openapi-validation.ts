@@ -72,7 +72,7 @@ export const findOpenApiViolations = (
   if (isProblem && !content['examples']![body.type.replace('/problems/', '')]) {
     return `The problem type ${body.type} is not documented.`
   }
-  if (!type.endsWith('json')) {
+  if (!/[/+]json$/.test(type)) {
     return undefined
   }
   const validate = isProblem

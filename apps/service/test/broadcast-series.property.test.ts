@@ -18,8 +18,13 @@ const ledgerStart = Date.UTC(2026, 2, 26, 17)
 
 /** Each zone with a time about a day before its clocks change, or any time if they never do. */
 const zones = [
-  ['Europe/Berlin', '2026-03-28'], ['Europe/Berlin', '2026-10-24'], ['Australia/Lord_Howe', '2026-04-04'], ['Australia/Lord_Howe', '2026-10-03'],
-  ['America/Santiago', '2026-09-05'], ['America/Havana', '2026-10-31'], ['Asia/Kathmandu', '2026-01-01'],
+  ['Europe/Berlin', '2026-03-28'],
+  ['Europe/Berlin', '2026-10-24'],
+  ['Australia/Lord_Howe', '2026-04-04'],
+  ['Australia/Lord_Howe', '2026-10-03'],
+  ['America/Santiago', '2026-09-05'],
+  ['America/Havana', '2026-10-31'],
+  ['Asia/Kathmandu', '2026-01-01'],
 ] as const
 
 /** Spreads the facts over days, on a grid of quarter hours, so that many fall on the boundary of a step. */
@@ -77,11 +82,13 @@ describe('the broadcast series', () => {
           writer.write({ roomId: `room ${index}`, state: foldRoom(facts), previous })
         }
 
-        const spans = rooms.flatMap((facts) => referenceBroadcasts(facts)).map(({ status, startedAt, startedWithin, endedAt, endedWithin }) => {
-          const since = Date.parse(startedAt ?? startedWithin!.by)
-          const end = status === 'live' ? now : Date.parse(endedAt ?? endedWithin!.after ?? '1970')
-          return { since, until: Math.max(since, end), hasEnded: status === 'ended' }
-        })
+        const spans = rooms
+          .flatMap((facts) => referenceBroadcasts(facts))
+          .map(({ status, startedAt, startedWithin, endedAt, endedWithin }) => {
+            const since = Date.parse(startedAt ?? startedWithin!.by)
+            const end = status === 'live' ? now : Date.parse(endedAt ?? endedWithin!.after ?? '1970')
+            return { since, until: Math.max(since, end), hasEnded: status === 'ended' }
+          })
         const countOpen = (time: number) => spans.filter(({ since, until }) => since <= time && time < until).length
         const expected = findBoundaries(from, to, step, zone).map((first, index, boundaries) => {
           const next = boundaries[index + 1] ?? to

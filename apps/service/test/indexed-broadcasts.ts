@@ -63,7 +63,7 @@ export const indexBroadcasts = async (
   })
 
   // No value in the random ledgers contains a comma.
-  const lines = await Array.fromAsync(broadcastsToCsv([page.items]))
+  const lines = await Array.fromAsync(broadcastsToCsv(page.items))
   const [header, ...rows] = lines.map((line) => line.trimEnd().split(','))
   const csvRows = rows.map((cells) => Object.fromEntries(header!.map((column, index) => [column, cells[index]!])))
   return { broadcasts: page.items, csvRows, totalsByOwner, onAirPeriods, summarize }

@@ -36,7 +36,10 @@ export const generateClientFiles = async (openApiJson: string, eventSchemas: Eve
 
 const renderRoutes = ({ paths, components }: OpenApiDocument): string => {
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
-    Object.entries(operations).map(([method, operation]) => [operation.operationId, describeRoute(method, path, operation, components.schemas)]),
+    Object.entries(operations).map(([method, operation]) => [
+      operation.operationId,
+      describeRoute(method, path, operation, components.schemas),
+    ]),
   )
   const problemUris = Object.keys(problemTypes).map((name) => `'/problems/${name}'`)
   return `export const routes = ${JSON.stringify(Object.fromEntries(routes))} as const
@@ -44,7 +47,12 @@ const renderRoutes = ({ paths, components }: OpenApiDocument): string => {
     export type ProblemType = ${problemUris.toSorted().join(' | ')}`
 }
 
-const describeRoute = (method: string, path: string, { parameters, requestBody, responses }: Operation, schemas: Readonly<Record<string, Schema>>): object => {
+const describeRoute = (
+  method: string,
+  path: string,
+  { parameters, requestBody, responses }: Operation,
+  schemas: Readonly<Record<string, Schema>>,
+): object => {
   const queryNames = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name)
   const content = Object.entries(responses).find(([status]) => status.startsWith('2'))?.[1].content ?? {}
   const mediaTypes = Object.keys(content)

@@ -7,7 +7,11 @@ import type { Route } from './route.js'
 const routesByEndpoint = new Map(Object.values<Route>(routes).map((route) => [`${route.method.toUpperCase()} ${route.path}`, route]))
 
 const createForeignResponseError = (response: Response, evidence: string): LedgerError =>
-  new LedgerError(response, undefined, `The response did not come from Room Ledger: ${evidence}. Check the URL, and whether a gateway in front of the service requires a sign-in.`)
+  new LedgerError(
+    response,
+    undefined,
+    `The response did not come from Room Ledger: ${evidence}. Check the URL, and whether a gateway in front of the service requires a sign-in.`,
+  )
 
 /** Rejects a successful response whose URL or headers show that the service did not send it. */
 export const rejectForeignResponses: Middleware = {

@@ -10,15 +10,27 @@ const connectTo = async (listener: RequestListener) => {
   onTestFinished(() => server.close().closeAllConnections())
   return createLedgerClient({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, apiKey: 'key' })
 }
-const respond = (type: string, body: string, headers = {}): RequestListener => (_, response) => response.writeHead(200, { 'Content-Type': type, ...headers }).end(body)
-const redirect = (status: number, target: string, page: RequestListener): RequestListener => (request, response) =>
-  request.url === target ? page(request, response) : response.writeHead(status, { Location: target }).end()
-const foreign = { name: 'LedgerError', type: 'about:blank', message: expect.stringMatching(/^The response did not come from Room Ledger(?!.*secret)/) }
+const respond =
+  (type: string, body: string, headers = {}): RequestListener =>
+  (_, response) =>
+    response.writeHead(200, { 'Content-Type': type, ...headers }).end(body)
+const redirect =
+  (status: number, target: string, page: RequestListener): RequestListener =>
+  (request, response) =>
+    request.url === target ? page(request, response) : response.writeHead(status, { Location: target }).end()
+const foreign = {
+  name: 'LedgerError',
+  type: 'about:blank',
+  message: expect.stringMatching(/^The response did not come from Room Ledger(?!.*secret)/),
+}
 
 describe('a client behind a gateway', () => {
   it.each([
     ['a sign-in page', respond('text/html', '<h1>Sign in</h1>')],
-    ['a redirect to a sign-in page', redirect(302, '/login?state=secret', respond('text/html', '<h1>Sign in</h1>', { 'X-Request-Id': '1' }))],
+    [
+      'a redirect to a sign-in page',
+      redirect(302, '/login?state=secret', respond('text/html', '<h1>Sign in</h1>', { 'X-Request-Id': '1' })),
+    ],
     ['plain text', respond('text/plain', 'OK')],
     ['JSON of its own', respond('application/json', '{"status":"sign-in required"}')],
   ])('rejects %s, whatever the operation returns', async (_, gateway) => {

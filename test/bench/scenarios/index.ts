@@ -7,6 +7,7 @@ import { measureCacheMisses } from './cache-misses.js'
 import { measureCallbacks } from './callbacks.js'
 import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
+import { measureDashboard } from './dashboard.js'
 import { measureDeliveries } from './deliveries.js'
 import { measureErasure } from './erasure.js'
 import { measureEventStore } from './eventstore.js'
@@ -44,6 +45,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   scale: measureScale,
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
+  dashboard: measureDashboard,
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,

@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NestFactory } from '@nestjs/core'
+import { BlobReader, TextWriter, ZipReader } from '@zip.js/zip.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { RoomIndex } from '#index'
 import { AUDIT_LOG, ROOM_INDEX } from '../../../apps/service/src/infrastructure/tokens.js'
 import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
 
 interface Parameter {
   readonly name: string
@@ -15,7 +16,9 @@ interface Parameter {
   readonly required?: boolean
   readonly schema: { readonly enum?: readonly string[] }
 }
-const paths: Record<string, { get?: { operationId: string; parameters: Parameter[] } }> = JSON.parse(readFileSync('docs/openapi.json', 'utf8')).paths
+const paths: Record<string, { get?: { operationId: string; parameters: Parameter[] } }> = JSON.parse(
+  readFileSync('docs/openapi.json', 'utf8'),
+).paths
 
 const start = Date.now() - 3_600_000
 /** Their content changes with each request or restart, so only their status can be compared. */
@@ -27,7 +30,12 @@ describe('while the room index is being rebuilt', () => {
 
   beforeAll(async () => {
     world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
-    const transfer = { CallbackCommand: 'Live.CallbackAfterChangeOwner', RoomId: 'show', OriginalOwner: 'ben', NewOwner: 'carla' }
+    const transfer = {
+      CallbackCommand: 'Live.CallbackAfterChangeOwner',
+      RoomId: 'show',
+      OriginalOwner_Account: 'ben',
+      CurrentOwner_Account: 'carla',
+    }
     await sendCallbacks(
       world,
       buildCreateCallback('show', 'anna', start),
@@ -41,8 +49,19 @@ describe('while the room index is being rebuilt', () => {
     await world.api('put', '/v1/consumers/show').send({ from: 'start' })
     await world.api('get', '/v1/consumers/show/events').expect(200)
     examples = {
-      roomId: 'show', name: 'show', q: 'show', account: 'anna', person: 'anna', step: 'hour', slug: 'not-found', type: 'OwnerChanged', version: '1',
-      from: String(start), to: String(start + 120_000), operationId: operation.operationId, eventId: operation.confirmation.eventId,
+      roomId: 'show',
+      name: 'show',
+      q: 'show',
+      account: 'anna',
+      person: 'anna',
+      step: 'hour',
+      slug: 'not-found',
+      type: 'OwnerChanged',
+      version: '1',
+      from: String(start),
+      to: String(start + 120_000),
+      operationId: operation.operationId,
+      eventId: operation.confirmation.eventId,
     }
   })
   afterEach(() => void vi.restoreAllMocks())
@@ -73,7 +92,9 @@ describe('while the room index is being rebuilt', () => {
         return []
       }
       const { operationId, parameters } = get
-      const required = parameters.filter((parameter) => parameter.in === 'query' && parameter.required).map(({ name }) => [name, examples[name]])
+      const required = parameters
+        .filter((parameter) => parameter.in === 'query' && parameter.required)
+        .map(({ name }) => [name, examples[name]])
       if (operationId === 'proveConsistency') {
         required.push(['from', '1'], ['to', '2'])
       }
@@ -97,14 +118,24 @@ describe('while the room index is being rebuilt', () => {
     return text
   }
 
+  const readText = async (response: Response): Promise<string> => {
+    if (response.headers.get('Content-Type') !== 'application/zip') {
+      return response.text()
+    }
+    const entries = await new ZipReader(new BlobReader(await response.blob())).getEntries()
+    return (await Promise.all(entries.filter((entry) => !entry.directory).map((entry) => entry.getData(new TextWriter())))).join()
+  }
+
   const call = async ({ operationId, url }: { operationId: string; url: string }) => {
     const response = await fetch(world.url + url, { headers: { Authorization: `Bearer ${world.secret}` } })
-    const text = operationId === 'streamEvents' ? await readEventStream(response) : await response.text()
+    const text = operationId === 'streamEvents' ? await readEventStream(response) : await readText(response)
     const { status, headers } = response
     const isFlagged = status === 503 ? headers.has('Retry-After') : /"indexLag":[1-9]/.test(text)
     // Audit requests extend the log, so their responses are compared by the room data that they contain.
-    const isGrowing = /^(exportEvents|getReport|findOwner|proveInclusion|getLatestCheckpoint|listCheckpoints)$/.test(operationId)
-    const content = isGrowing ? text.match(/\b(ben|carla|RoomCreated|RoomDestroyed)\b/g) : text
+    const isGrowing = /^(exportEvents|getEvidence|getReport|findOwner|proveInclusion|getLatestCheckpoint|listCheckpoints)$/.test(
+      operationId,
+    )
+    const content = isGrowing ? text.match(/\b(carla|RoomCreated|RoomDestroyed)\b/g) : text
     return { url, status, isFlagged, content: status === 200 && !selfReports.includes(operationId) ? content : undefined }
   }
 
@@ -115,7 +146,15 @@ describe('while the room index is being rebuilt', () => {
     const { release } = await restartWithout(...tokens)
     const requests = listRequests()
 
-    const earlyResponses = await Promise.all(requests.map(call))
+    // The requests wait for the read models together. One that meets the limit on concurrent downloads is repeated.
+    const earlyResponses = await Promise.all(
+      requests.map((request) =>
+        eventually(
+          () => call(request),
+          ({ status }) => status !== 429,
+        ),
+      ),
+    )
     await release()
 
     for (const [index, request] of requests.entries()) {
@@ -150,10 +189,12 @@ describe('while the room index is being rebuilt', () => {
     const { roomIndex, release } = await restartWithout(ROOM_INDEX)
     await release()
     const { listBroadcasts } = roomIndex
-    vi.spyOn(roomIndex, 'listBroadcasts').mockImplementationOnce(listBroadcasts).mockImplementationOnce(() => {
-      vi.spyOn(roomIndex, 'position').mockReturnValue(-1n)
-      return { items: [], nextCursor: null }
-    })
+    vi.spyOn(roomIndex, 'listBroadcasts')
+      .mockImplementationOnce(() => listBroadcasts({ limit: 1 }))
+      .mockImplementationOnce(() => {
+        vi.spyOn(roomIndex, 'position').mockReturnValue(-1n)
+        return { items: [], nextCursor: null }
+      })
 
     await expect(world.api('get', '/v1/broadcasts?format=csv')).rejects.toMatchObject({ code: 'ECONNRESET' })
   })

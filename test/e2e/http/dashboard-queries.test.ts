@@ -1,5 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, buildMemberCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -33,9 +39,17 @@ afterAll(() => world.close())
 
 describe('list queries', () => {
   it.each([
-    ['/v1/rooms?', 4], ['/v1/rooms?status=active', 2], ['/v1/rooms?roomId=a,b&roomId=0042&roomId=0042&roomId=none', 2], ['/v1/rooms?owner=wati&owner=&owner=budi', 2],
-    ['/v1/rooms?owner=wati&owner=budi&roomId=a,b', 1], ['/v1/rooms?owner=nobody', 0], ['/v1/operations?', 1], [`/v1/broadcasts?${march}`, 3], ['/v1/broadcasts?status=live', 2],
-    ['/v1/broadcasts?owner=wati&owner=budi', 2], ['/v1/broadcasts?roomId=a,b&roomId=today', 2],
+    ['/v1/rooms?', 4],
+    ['/v1/rooms?status=active', 2],
+    ['/v1/rooms?roomId=a,b&roomId=0042&roomId=0042&roomId=none', 2],
+    ['/v1/rooms?owner=wati&owner=&owner=budi', 2],
+    ['/v1/rooms?owner=wati&owner=budi&roomId=a,b', 1],
+    ['/v1/rooms?owner=nobody', 0],
+    ['/v1/operations?', 1],
+    [`/v1/broadcasts?${march}`, 3],
+    ['/v1/broadcasts?status=live', 2],
+    ['/v1/broadcasts?owner=wati&owner=budi', 2],
+    ['/v1/broadcasts?roomId=a,b&roomId=today', 2],
   ])('counts the matches of %s on every page', async (url, total) => {
     const all = await get(url)
     const first = await get(`${url}&count=true&limit=1`)
@@ -76,8 +90,12 @@ describe('list queries', () => {
   })
 
   it.each([
-    [`series?${march}`, 'step'], ['series?step=day&to=2026-03-01', 'from'], ['series?step=day&from=2026-03-01&to=2026-03-01', 'to'],
-    [`series?from=${start}&to=${start + 2000 * hour + 1}&step=hour`, 'step'], ['summary?by=day&sort=distinctSeconds', 'sort'], ['summary?ids=plain', 'ids'],
+    [`series?${march}`, 'step'],
+    ['series?step=day&to=2026-03-01', 'from'],
+    ['series?step=day&from=2026-03-01&to=2026-03-01', 'to'],
+    [`series?from=${start}&to=${start + 2000 * hour + 1}&step=hour`, 'step'],
+    ['summary?by=day&sort=distinctSeconds', 'sort'],
+    ['summary?ids=plain', 'ids'],
   ])('rejects %s, naming %s', async (query, field) => {
     const { body } = await world.api('get', `/v1/broadcasts/${query}`).expect(400)
     expect(Object.keys(body.errors)).toEqual([field])
@@ -105,17 +123,20 @@ describe('a pay statement', () => {
     expect(JSON.stringify(await get(`${path}?${march}&wholeSeconds=true`))).not.toMatch(fraction)
   })
 
-  it.each(['/v1/broadcasts?', '/v1/broadcasts/summary?by=room', '/v1/audit/export?', '/v1/audit/access-log?'])('writes plain IDs in %s, but no formulas', async (url) => {
-    for (const person of ['0042', '=1+1']) {
-      await world.api('get', '/v1/audit/anomalies').set('On-Behalf-Of', person).expect(200)
-    }
-    const plain = await download(`${url}&ids=plain`)
+  it.each(['/v1/broadcasts?', '/v1/broadcasts/summary?by=room', '/v1/audit/export?', '/v1/audit/access-log?'])(
+    'writes plain IDs in %s, but no formulas',
+    async (url) => {
+      for (const person of ['0042', '=1+1']) {
+        await world.api('get', '/v1/audit/anomalies').set('On-Behalf-Of', person).expect(200)
+      }
+      const plain = await download(`${url}&ids=plain`)
 
-    expect(await download(url)).toContain('"=""0042"""')
-    expect(plain).toMatch(/(^|,)0042,/m)
-    expect(plain).toContain("'=1+1,")
-    expect(plain).not.toMatch(/(^|,)"?=/m)
-  })
+      expect(await download(url)).toContain('"=""0042"""')
+      expect(plain).toMatch(/(^|,)0042,/m)
+      expect(plain).toContain("'=1+1,")
+      expect(plain).not.toMatch(/(^|,)"?=/m)
+    },
+  )
 
   it.each([
     [`/summary?${march}&zone=Asia/Jakarta`, 'broadcast-summary_from-2026-03-01_to-2026-04-01_Asia-Jakarta.csv'],

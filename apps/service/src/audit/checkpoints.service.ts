@@ -96,6 +96,12 @@ export class CheckpointsService {
     return isRefusal(checkpoint) ? checkpoint : checkpoint.size
   }
 
+  /** Waits until the Merkle tree has `size` leaves or has read the whole log. After a restart or a rebuild, it may still be reading. */
+  async waitForTree(size: number): Promise<ApiErrorResult | undefined> {
+    const isReady = this.auditLog.status().size >= size || (await this.auditLog.catchUp(catchUpTimeoutMs))
+    return isReady ? undefined : { refused: 'tree-behind' }
+  }
+
   /** Returns the checkpoint of exactly this size, after verifying that the Merkle tree still matches it. */
   async findBySize(size: number): Promise<SignedCheckpoint | ApiErrorResult> {
     const checkpoint = await this.checkpointStream.ofSize(size)
@@ -106,9 +112,9 @@ export class CheckpointsService {
         message: 'is not the size of any checkpoint. GET /v1/audit/checkpoints lists the checkpoints',
       }
     }
-    // After a restart, the tree may still be reading the log.
-    if (this.auditLog.status().size < size && !(await this.auditLog.catchUp(catchUpTimeoutMs))) {
-      return { refused: 'tree-behind' }
+    const refusal = await this.waitForTree(size)
+    if (refusal) {
+      return refusal
     }
     if (this.auditLog.status().size < size || !this.auditLog.root(size).equals(checkpoint.root)) {
       return { refused: 'tree-altered', size }

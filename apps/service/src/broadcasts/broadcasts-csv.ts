@@ -32,14 +32,6 @@ const columns: CsvColumns<Broadcast> = {
   onAirWarnings: ({ onAirWarnings }) => onAirWarnings.join('; '),
 }
 
-type BroadcastPages = AsyncIterable<readonly Broadcast[]> | Iterable<readonly Broadcast[]>
-
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */
-export const broadcastsToCsv = (pages: BroadcastPages, options?: CsvOptions): AsyncGenerator<string> =>
-  writeCsvTable(columns, flattenPages(pages), options)
-
-async function* flattenPages(pages: BroadcastPages): AsyncGenerator<Broadcast> {
-  for await (const page of pages) {
-    yield* page
-  }
-}
+export const broadcastsToCsv = (broadcasts: AsyncIterable<Broadcast> | Iterable<Broadcast>, options?: CsvOptions): AsyncGenerator<string> =>
+  writeCsvTable(columns, broadcasts, options)

@@ -2,7 +2,7 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { RequireScopes, type AuthenticatedRequest } from '#platform'
+import { RequireScopes, RouteFlags, type AuthenticatedRequest } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { nameCsvFile } from '../common/streaming/file-name.js'
@@ -17,6 +17,7 @@ import { summaryToCsv } from './summary-csv.js'
 
 @ApiTags('queries')
 @RequireScopes('rooms:read')
+@RouteFlags({ repeatable: ['roomId', 'owner'] })
 @Controller('v1/broadcasts')
 export class BroadcastsController {
   constructor(

@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { SerializedJson } from '#formats'
 import type { OwnersPage } from '#ledger'
-import { matchesIfNoneMatch, RequireScopes } from '#platform'
+import { matchesIfNoneMatch, RequireScopes, RouteFlags } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
 import { GetRoomHistoryDto } from './dto/get-room-history.dto.js'
@@ -27,6 +27,7 @@ export class RoomQueriesController {
   constructor(private readonly queryBus: QueryBus) {}
 
   @Get()
+  @RouteFlags({ repeatable: ['roomId', 'owner'] })
   @ApiOperation({ summary: 'List and search rooms' })
   async listRooms(
     @Query() options: ListRoomsDto,

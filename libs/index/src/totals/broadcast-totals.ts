@@ -50,9 +50,9 @@ export interface BroadcastTotals {
   /** The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
   readonly withoutOnAir: number
   /** The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost. */
-  readonly stillOpen?: number
+  readonly stillOpen: number
   /** The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
-  readonly withOnAirWarnings?: number
+  readonly withOnAirWarnings: number
 }
 
 /**

@@ -88,4 +88,7 @@ export class SeatReconciler implements SeatCheck {
   }
 }
 
-const getCurrentLife = (roomId: string, room: RoomState) => buildBroadcasts(roomId, room).at(-1)!
+const getCurrentLife = (roomId: string, room: RoomState) => {
+  const [current, previous] = buildBroadcasts(roomId, room).toReversed()
+  return { ...current!, previousEnd: previous?.endedAt ?? previous?.endedWithin?.by }
+}

@@ -8,6 +8,8 @@ export interface RouteSettings {
   readonly unbounded?: boolean
   /** The handler receives the body as a Buffer. It must validate the body and the query string itself. */
   readonly rawBody?: boolean
+  /** The query parameters that may appear more than once. Any other repeated parameter is rejected. */
+  readonly repeatable?: readonly string[]
 }
 
 declare module 'fastify' {

@@ -113,10 +113,11 @@ const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void =
 const singleValueHeaders = ['Authorization', 'On-Behalf-Of', 'Idempotency-Key'].map((name) => [name.toLowerCase(), name] as const)
 
 /** Rejects a repeated query parameter or single-value header, because it is unclear which value the client meant. */
-const checkDuplicates = ({ raw, query }: FastifyRequest): void => {
+const checkDuplicates = (request: FastifyRequest): void => {
+  const { raw, query } = request
   const parameters = query as Readonly<Record<string, unknown>>
   for (const name in parameters) {
-    if (Array.isArray(parameters[name])) {
+    if (Array.isArray(parameters[name]) && !request.routeOptions.config.repeatable?.includes(name)) {
       throw invalidFieldProblem(name, 'appears more than once', `The query parameter ${name} appears more than once.`)
     }
   }

@@ -42,7 +42,9 @@ export class ProveConsistencyHandler implements IQueryHandler<ProveConsistencyQu
     if (isRefusal(to)) {
       return to
     }
-    const refusal = checkTreeSize('to', to, { min: 1, max: this.auditLog.status().size, reasonForMin: 'the tree has no more events' })
+    const refusal =
+      (await this.checkpoints.waitForTree(to)) ??
+      checkTreeSize('to', to, { min: 1, max: this.auditLog.status().size, reasonForMin: 'the tree has no more events' })
     if (refusal) {
       return refusal
     }

@@ -49,11 +49,13 @@ export class ProveInclusionHandler implements IQueryHandler<ProveInclusionQuery>
     if (isRefusal(size)) {
       return size
     }
-    const refusal = checkTreeSize('size', size, {
-      min: index + 1,
-      max: this.auditLog.status().size,
-      reasonForMin: 'smaller trees do not include the event',
-    })
+    const refusal =
+      (await this.checkpoints.waitForTree(size)) ??
+      checkTreeSize('size', size, {
+        min: index + 1,
+        max: this.auditLog.status().size,
+        reasonForMin: 'smaller trees do not include the event',
+      })
     if (refusal) {
       return refusal
     }

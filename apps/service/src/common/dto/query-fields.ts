@@ -21,7 +21,7 @@ export const OptionalString = (maxLength: number, description: string): Property
 
 const maxRepetitions = 100
 
-/** A parameter that may be repeated. Its value becomes an array. Blank values are dropped, like any other blank filter. */
+/** A parameter that the route lists as `repeatable`. Its value becomes an array. Blank values are dropped, like any blank filter. */
 export const RepeatableString = (description: string, ...rules: readonly PropertyDecorator[]): PropertyDecorator =>
   OptionalField(
     {
