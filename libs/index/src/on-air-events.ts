@@ -1,15 +1,17 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
+import { getOnAirRetryKey, getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
 import type { RecordedEvent } from '#store'
+import type { IndexedOnAirEvent } from './on-air-history.js'
 import { parseViewColumn } from './paging.js'
 
 /** Sorts after every RFC 3339 timestamp. */
 const endOfTime = '~'
 
 /** Keeps only the fields that the on-air rules use. The stored callback body is large and not needed. */
-const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent => {
-  const { occurredAt, occurredAfter, recordedAt, source } = metadata
-  return { id, type, data, metadata: { occurredAt, occurredAfter, recordedAt, source } } as unknown as OnAirEvent
+const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAirEvent => {
+  const { occurredAt, occurredAfter, recordedAt, source, timeSource, claimedAt } = metadata
+  const receiptDetails = timeSource === 'received' ? { timeSource, claimedAt } : {}
+  return { id, type, data, metadata: { occurredAt, occurredAfter, recordedAt, source, ...receiptDetails } } as unknown as IndexedOnAirEvent
 }
 
 /**
@@ -18,7 +20,9 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent =
  * inserts.
  */
 export const createOnAirEventTable = (db: DatabaseSync) => {
-  const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?)')
+  const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?, ?)')
+  const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams VALUES (?, ?, ?)')
+  const deleteHead = db.prepare('DELETE FROM on_air_streams WHERE room_id = ?')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)
@@ -31,7 +35,10 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
       const event = toOnAirEvent(recorded)
       const roomId = parseOnAirStreamName(recorded.stream)
       mayHaveEvents = true
-      insertEvent.run(roomId, event.metadata.occurredAt, event.id, JSON.stringify(event))
+      // The retry key of any other event is its time, which the primary key covers.
+      const retryKey = event.metadata.timeSource === 'received' ? getOnAirRetryKey(event, event.metadata) : null
+      insertEvent.run(roomId, event.metadata.occurredAt, event.id, JSON.stringify(event), retryKey)
+      saveHead.run(roomId, recorded.revision, String(recorded.position))
       for (const { account } of event.type === 'SeatsChanged' ? event.data.seats : []) {
         if (account !== null) {
           insertSeatHolder.run(roomId, account)
@@ -48,6 +55,7 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
     },
     remove: (roomId: string): void => {
       deleteEvents.run(roomId)
+      deleteHead.run(roomId)
       deleteSeatHolders.run(roomId)
     },
   }

@@ -3,6 +3,7 @@ import { openProjector, openReadModelReader, type ReadModelFileOptions, type Pro
 import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
 import { createIndexer, indexedStreamPrefixes } from './indexer.js'
+import type { OnAirHistoryReader } from './on-air-history.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
 import { shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { roomIndexSchema } from './schema.js'
@@ -66,6 +67,8 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listOnAirPeriods: query('listOnAirPeriods'),
     /** Returns whether the account has ever owned the room or held one of its seats, or undefined if the index is unavailable. */
     isParticipant: (roomId: string, account: string) => tryRead((reader) => reader.isParticipant(roomId, account)),
+    /** Runs a lookup in the indexed on-air events. Returns undefined if the index is unavailable. */
+    readOnAirHistory: <Result>(run: (history: OnAirHistoryReader) => Result) => tryRead((reader) => run(reader.onAirHistory())),
     listParticipants: query('listParticipants'),
     /** Returns the highest participant ID, or undefined if the index is unavailable. */
     lastParticipantId: () => tryRead((reader) => reader.lastParticipantId()),

@@ -5,6 +5,7 @@ import { buildActivityQuery, type ActivityFilter, type ActivityItem } from './ac
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
+import { createOnAirHistoryReader } from './on-air-history.js'
 import { createOnAirReader } from './on-air-reader.js'
 import { buildOwnerChangesQuery, type IndexedOwnerChange, type OwnerChangeFilter } from './owner-changes.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
@@ -52,6 +53,7 @@ const toRoomIds = (rows: readonly Record<string, SQLOutputValue>[]): readonly st
 
 /** Prepares all queries of the room index. */
 export const createIndexQueries = (db: DatabaseSync) => {
+  const onAirHistory = createOnAirHistoryReader(db)
   const selectNewestRecordedAt = db.prepare(newestRecordedAtSql)
   const selectOperationRoom = db.prepare('SELECT room_id FROM operations WHERE operation_id = ?')
   const selectOpenOperations = db.prepare(
@@ -72,6 +74,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
     ...createAnomalyReader(db),
     ...createBroadcastReader(db),
     ...createOnAirReader(db),
+    onAirHistory: () => onAirHistory,
     ...createParticipantReader(db),
     ...createSearchQueries(db),
     ...createStreamProblemReader(db),

@@ -81,8 +81,10 @@ const tables = `
     viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
   );
   CREATE TABLE on_air_events (
-    room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, PRIMARY KEY (room_id, occurred_at, event_id)
+    room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
   ) STRICT, WITHOUT ROWID;
+  CREATE INDEX on_air_events_by_retry_key ON on_air_events (room_id, retry_key) WHERE retry_key IS NOT NULL;
+  CREATE TABLE on_air_streams (room_id TEXT PRIMARY KEY, revision INTEGER NOT NULL, position TEXT NOT NULL) STRICT, WITHOUT ROWID;
 
   CREATE TABLE anomalies (
     room_id TEXT NOT NULL, event_id TEXT NOT NULL, kind TEXT NOT NULL, known_at TEXT NOT NULL, occurred_at TEXT NOT NULL,
@@ -141,7 +143,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 25, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 26, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -4,7 +4,7 @@ import { onAirStreamPrefix, roomStreamPrefix } from '#room'
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
 export const quarantinePrefix = 'callbackQuarantine-'
 /** The prefix of the streams for callbacks that do not change a room, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
-export const allowlistedCallbackStreamPrefix = 'callbackKept-'
+export const keptCallbackStreamPrefix = 'callbackKept-'
 /** The access log: audit reads and administrator actions. */
 export const accessLogStream = 'auditAccess'
 export const accessEventType = 'AuditAccessed'
@@ -17,18 +17,18 @@ export const legalHoldsStream = 'legalHolds'
 export const expiredRoomStreamPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */
-export const callbackStreams = [roomStreamPrefix, onAirStreamPrefix, quarantinePrefix, allowlistedCallbackStreamPrefix] as const
+export const callbackStreams = [roomStreamPrefix, onAirStreamPrefix, quarantinePrefix, keptCallbackStreamPrefix] as const
 
 /** Returns true for a stream of kept or quarantined callbacks. */
 export const isStoredCallbackStream = (stream: string): boolean =>
-  stream.startsWith(quarantinePrefix) || stream.startsWith(allowlistedCallbackStreamPrefix)
+  stream.startsWith(quarantinePrefix) || stream.startsWith(keptCallbackStreamPrefix)
 
 /** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
 export const merkleTreeStreams = [
   roomStreamPrefix,
   onAirStreamPrefix,
   quarantinePrefix,
-  allowlistedCallbackStreamPrefix,
+  keptCallbackStreamPrefix,
   accessLogStream,
   erasuresStream,
   restoresStream,

@@ -60,3 +60,4 @@ export * from './expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'
 export { getForwardingKey } from './forwarding-key.js'
+export { getOnAirRetryKey } from './on-air/retry-key.js'

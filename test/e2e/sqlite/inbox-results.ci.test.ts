@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { generateActivity } from '../../../apps/sandbox/src/index.js'
 import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { startReceiver } from '../../support/receiver.js'
 import { expectInboxToDrain, whileStoreIsLocked } from '../../support/store-outage.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -77,4 +78,21 @@ it('starts and accepts callbacks while the store is locked, and checks no room u
 
   await expectInboxToDrain(world)
   await expect.poll(readMetrics, { timeout: 10_000 }).toMatch(/get_room_info.* [1-9]/)
+})
+
+it('records a callback that arrives during shutdown, while an API request is still in flight', async () => {
+  const vendorResponse = Promise.withResolvers<number>()
+  const vendor = await startReceiver(() => vendorResponse.promise)
+  onTestFinished(vendor.close)
+  const world = await startWorld({ LIVE_BASE_URL: new URL(vendor.url).origin })
+  const command = Promise.resolve(world.api('delete', '/v1/rooms/slow'))
+  await expect.poll(() => vendor.deliveries).toHaveLength(1)
+
+  const restart = world.restart()
+  await expect.poll(async () => (await fetch(`${world.url}/v1/rooms`)).status).toBe(503)
+  const response = await world.callback(buildCreateCallback('last', 'anna', Date.now()))
+  vendorResponse.resolve(500)
+  await Promise.all([command, restart])
+
+  expect(response).toMatchObject({ status: 200, headers: { 'ledger-position': expect.any(String) } })
 })

@@ -87,7 +87,8 @@ const checkCallbacks = ({ log, callbacks }: ChaosRunRecord, acknowledgedEvents: 
     const { stream, position } = storedEvents[0]!
     const [sentAt, respondedAt] = [
       Math.min(...exchanges.map((exchange) => exchange.sentAt)),
-      Math.min(...acknowledged.map((exchange) => exchange.respondedAt!)),
+      // A callback in the inbox has no place in the log yet, so a command or another instance may come first.
+      Math.min(...acknowledged.filter(({ lacksPosition }) => !lacksPosition).map((exchange) => exchange.respondedAt!)),
     ]
     acknowledgedEvents.push({ description: `callback ${body}`, stream, position, sentAt, respondedAt })
   }

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
 import { buildLoadCallback, percentile } from '../vendor-load.js'
+import { eventually } from '../eventually.js'
 import { readResidentMb } from '../process-stats.js'
 import { createApiCaller, sdkAppId, buildTestSettings, token, writeKey } from '../test-settings.js'
 import { serve, waitForUrl, type Program } from '../program.js'
@@ -174,6 +175,10 @@ export const runFloodScenario = async ({ seconds, measureSeconds, rateMultiplier
     await sender.sendAtRate(rate * rateMultiplier, seconds)
     const { readLatencies, readFailures, memory } = await monitor.stop()
     await sender.close()
+    await eventually(
+      () => createApiCaller(service.secret)(`${service.url}/v1/callbacks`, 'GET'),
+      ({ body }) => body.inbox.waiting === 0,
+    )
     const readiness = await createApiCaller(service.secret)(`${service.url}/health/ready`, 'GET')
     program.kill('SIGTERM')
     const { code } = await program.ended

@@ -12,6 +12,8 @@ export interface Exchange {
   respondedAt?: number
   /** Undefined if there was no response or the sender had already disconnected. */
   status?: number
+  /** True if the response had no `Ledger-Position`. The callback may then still be in the inbox. */
+  lacksPosition?: boolean
 }
 
 /** An HTTP proxy that records the requests between two programs. By default, it neither changes nor delays their bodies. */
@@ -57,6 +59,7 @@ export const createRelay = async (
       return
     }
     exchange.status = upstream.statusCode
+    exchange.lacksPosition = upstream.headers['ledger-position'] === undefined
     exchange.respondedAt = performance.now()
     response.writeHead(upstream.statusCode, { 'content-type': String(upstream.headers['content-type'] ?? 'text/plain') }).end(upstreamBody)
   }

@@ -46,6 +46,9 @@ export const verifyRun = async (
 
   await environment.sandbox.idle()
   await expectEventually('no callback is in flight', async () => environment.callbacks.isIdle(), Boolean)
+  // Each request reaches one instance, so several are needed to cover them all.
+  const readBacklogs = () => Array.fromAsync({ length: 10 }, async () => (await clients.get('/v1/callbacks')).body.inbox.waiting)
+  await expectEventually('the inboxes have drained', readBacklogs, (backlogs) => backlogs.every((waiting) => waiting === 0))
   const outcomeCounts: Record<string, number> = { confirmed: 0, rejected: 0 }
   const operations = new Set(commands.flatMap(({ operationId }) => operationId ?? []))
   // Clients never learned the IDs of some operations, because the connection dropped and they had no idempotency key to retry with.

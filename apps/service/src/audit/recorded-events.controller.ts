@@ -14,7 +14,7 @@ export class RecordedEventsController {
   @Get(':eventId')
   @ApiOperation({
     summary: 'Get an event as it is stored, with the callback that reported it',
-    description: 'Works for every event in the Merkle tree: room events, quarantined or allowlisted callbacks, and access log entries.',
+    description: 'Works for every event in the Merkle tree: room events, quarantined or kept callbacks, and access log entries.',
   })
   async getRecordedEvent(@Param('eventId') eventId: string): Promise<StoredEvent> {
     return unwrapOrThrow(await this.queryBus.execute(new GetRecordedEventQuery(eventId)))

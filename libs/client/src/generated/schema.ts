@@ -1074,7 +1074,7 @@ export interface paths {
     }
     /**
      * Get an event as it is stored, with the callback that reported it
-     * @description Works for every event in the Merkle tree: room events, quarantined or allowlisted callbacks, and access log entries.
+     * @description Works for every event in the Merkle tree: room events, quarantined or kept callbacks, and access log entries.
      */
     get: operations['getRecordedEvent']
     put?: never

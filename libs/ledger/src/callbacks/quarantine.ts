@@ -8,7 +8,7 @@ import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
 import type { CallbackReceipt } from './receipt.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
-import type { PreActionCallbackResponse } from './raw-callback.js'
+import type { BeforeHookResponse } from './raw-callback.js'
 
 export interface QuarantinedCallback {
   readonly eventId: string
@@ -81,7 +81,7 @@ export const createQuarantine = (
       }
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importedCallbackSource ? undefined : recordedAt)
-      const response = event.data['response'] as PreActionCallbackResponse | undefined
+      const response = event.data['response'] as BeforeHookResponse | undefined
       // Omit the HTTP request so that the callback is not forwarded again. The original quarantined event already triggers forwarding.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') {

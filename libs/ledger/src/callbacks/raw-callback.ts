@@ -1,16 +1,16 @@
 import type { EventToAppend, JsonObject } from '#store'
 import { cloudRecordingCallbackType, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
-import { allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
+import { keptCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
 
 /** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
-export type PreActionCallbackResponse = { readonly status: number; readonly body: string }
+export type BeforeHookResponse = { readonly status: number; readonly body: string }
 
 /** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {
   /** Distinguishes separate callbacks that have identical content. A callback is a duplicate only if this value matches too. */
   readonly occurrence?: string | undefined
-  readonly response?: PreActionCallbackResponse | undefined
+  readonly response?: BeforeHookResponse | undefined
 }
 
 /**
@@ -30,7 +30,7 @@ export const isPassthroughCallback = (callback: ParsedCallback): callback is Pas
 
 /** Returns the name of the stream that stores the callback. Each callback type (`command`) has its own stream. */
 export const getRawCallbackStreamName = ({ kind, command }: PassthroughCallback): string =>
-  `${kind === 'kept' ? allowlistedCallbackStreamPrefix : quarantinePrefix}${command}`
+  `${kind === 'kept' ? keptCallbackStreamPrefix : quarantinePrefix}${command}`
 
 /** Builds the event that stores the callback. Duplicates get the same event ID, even if their JSON is formatted differently. */
 export const toRawCallbackEvent = ({ sdkAppId, now }: EnvelopeContext, passthrough: PassthroughCallback): EventToAppend => {

@@ -1,7 +1,7 @@
 import { forEachConcurrent } from '#async'
 import { memberStateCallbackType, type CallbackReader, type ParsedCallback } from '#live-engine'
-import { listSeatHolders, OnAirStreamStore, type ValidOnAirCallback } from '../on-air/on-air-streams.js'
-import { listOwners } from '../on-air/participants.js'
+import { listSeatHolders, OnAirStreamStore, type OnAirIndex, type ValidOnAirCallback } from '../on-air/on-air-streams.js'
+import { listOwners, type ParticipantIndex } from '../on-air/participants.js'
 import { PresenceFilter, type PresenceFilterDeps } from '../on-air/presence-filter.js'
 import { CallbackWriter, type CallbackWrite, type CallbackWriterDeps } from './callback-writer.js'
 import { createErasedCallbackFinder } from './erased-callbacks.js'
@@ -10,7 +10,9 @@ import { isPassthroughCallback } from './raw-callback.js'
 import type { CallbackReceipt, ImportReceipt } from './receipt.js'
 
 export interface CallbackReceiverDeps
-  extends Omit<CallbackWriterDeps, 'streams' | 'scheduleReconcile'>, Pick<PresenceFilterDeps, 'roomIndex' | 'getProcessedUntil'> {
+  extends Omit<CallbackWriterDeps, 'streams' | 'scheduleReconcile'>, Pick<PresenceFilterDeps, 'getProcessedUntil'> {
+  /** If it is omitted, as in a local import, participants and older on-air events are read from the store. */
+  readonly roomIndex?: ParticipantIndex & OnAirIndex
   readonly read: CallbackReader
   /** Must be the same as the reader's option. Default: false. */
   readonly recordOnAir?: boolean
@@ -23,7 +25,7 @@ export interface CallbackReceiverDeps
  * are durable. After a `StoreUnavailableError`, a callback may or may not have been recorded, and it is safe to record it again.
  */
 export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
-  const streams = new OnAirStreamStore(deps.store, deps.ledger, deps)
+  const streams = new OnAirStreamStore(deps.store, deps.ledger, deps, deps.roomIndex)
   let uncertainRoomListener: ((roomId: string) => void) | undefined
   const writer = new CallbackWriter({ ...deps, streams, scheduleReconcile: (roomId) => uncertainRoomListener?.(roomId) })
   const presence = new PresenceFilter({

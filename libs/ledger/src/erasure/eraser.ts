@@ -3,7 +3,7 @@ import { mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
-import { allowlistedCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
+import { keptCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from './erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
 import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
@@ -282,7 +282,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     await assignIds(events, changedEvents, context)
     const replacements = await mapWithoutBlocking(events, (event, index) => finish(event, redactedEvents[index]!))
     for (const { id, stream } of changedEvents) {
-      if (referencedIds && !referencedIds.has(id) && stream.startsWith(allowlistedCallbackStreamPrefix)) {
+      if (referencedIds && !referencedIds.has(id) && stream.startsWith(keptCallbackStreamPrefix)) {
         newIds.delete(id)
       }
     }

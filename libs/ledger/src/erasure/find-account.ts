@@ -1,7 +1,7 @@
 import { yieldIfBusy } from '#async'
 import { roomStreamPrefix } from '#room'
 import { loadCursorCipher, type EventLog, type RecordedEvent } from '#store'
-import { accessLogStream, allowlistedCallbackStreamPrefix, callbackStreams } from '../streams.js'
+import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../streams.js'
 import { getErasureId } from './erasure-recorder.js'
 import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from './own-events.js'
@@ -111,7 +111,7 @@ export const scanLogSlice = async (
       return
     }
     slice.streams.add(stream)
-    if (stream.startsWith(allowlistedCallbackStreamPrefix)) {
+    if (stream.startsWith(keptCallbackStreamPrefix)) {
       addKeptRevisions(slice, stream, [revision])
     }
     if (isCallbackStream(stream)) {

@@ -1,4 +1,4 @@
-import { isRemovedByRetention, toOnAirStreamName } from '#room'
+import { getOnAirRetryKey, isRemovedByRetention, toOnAirStreamName } from '#room'
 import type { HiddenEventLookup } from '../callbacks/append-facts.js'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -35,15 +35,20 @@ const appendNewReports = async (
   roomId: string,
   callbacks: readonly ValidOnAirCallback[],
 ): ReturnType<OnAirStreamStore['append']> => {
+  const query = { retryKeys: [...new Set(callbacks.map((callback) => getOnAirRetryKey(callback, callback)))] }
   // Duplicates are normally detected from the events in the stream. If some events were deleted or truncated, the first attempt writes
   // nothing, and the second attempt first removes the duplicates by event ID.
-  const result = await streams.append(roomId, (state) => {
-    const mayHideEvents = hiddenEvents && (state.hasMissingEvents || hiddenEvents.isRestricted(toOnAirStreamName(roomId)))
-    return mayHideEvents ? [] : decideOnAirEvents(state, callbacks)
-  })
+  const result = await streams.append(
+    roomId,
+    (state) => {
+      const mayHideEvents = hiddenEvents && (state.hasMissingEvents || hiddenEvents.isRestricted(toOnAirStreamName(roomId)))
+      return mayHideEvents ? [] : decideOnAirEvents(state, callbacks)
+    },
+    query,
+  )
   if (!hiddenEvents || result.written.length > 0) {
     return result
   }
   const newReports = await removeRecordedReports(hiddenEvents, callbacks)
-  return streams.append(roomId, (state) => decideOnAirEvents(state, newReports))
+  return streams.append(roomId, (state) => decideOnAirEvents(state, newReports), query)
 }

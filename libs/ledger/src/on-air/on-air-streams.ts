@@ -1,20 +1,38 @@
+import type { IndexedOnAirEvent, OnAirHistoryQuery, RoomIndex } from '#index'
 import type { PresenceCallback, SeatsCallback } from '#live-engine'
-import { currentSchemaVersion, toOnAirStreamName, type OnAirEvent, type OnAirReport, type RoomEventMetadata } from '#room'
-import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
+import {
+  currentSchemaVersion,
+  parseOnAirStreamName,
+  toOnAirStreamName,
+  type OnAirEvent,
+  type OnAirReport,
+  type RoomEventMetadata,
+} from '#room'
+import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent, type VersionedState } from '#store'
 import { createSalt, deriveId, encodePosition, type EnvelopeContext } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
 
 /** The maximum number of seat events and presence reports to cache across all rooms. Each takes about 200 bytes. */
 const maxCachedItems = 300_000
+/** A state with more items than this is compacted, and a shorter stream is read in full. */
+const compactionThreshold = 200
+
+export type OnAirIndex = Pick<RoomIndex, 'readOnAirHistory' | 'isRestricted'>
+
+/** The room index no longer has the events that a compacted state omits. */
+class IndexBehindError extends Error {}
 
 /** The state needed to decide which seat and presence events to record. It is built from the room's earlier seat and presence events. */
 export interface OnAirState {
+  readonly roomId: string
+  /** `seatEvents` and `presenceKeys` omit the events up to this revision, because the room index has them. -1 if nothing is omitted. */
+  readonly compactedThrough: number
   /** The `SeatsChanged` events, keyed by ID. The stored callback bodies are omitted. */
-  readonly seatEvents: Map<string, OnAirEvent>
+  readonly seatEvents: Map<string, OnAirEvent & { readonly revision: number }>
   /** The accounts that have ever held a seat. */
   readonly seatHolders: Set<string>
-  /** The deduplication keys of the recorded presence reports. Each account in a `PresenceChanged` event has its own key. */
-  readonly presenceKeys: Set<string>
+  /** The revisions of the presence reports, by deduplication key. Each account in a `PresenceChanged` event has its own key. */
+  readonly presenceKeys: Map<string, number>
   /** The revision that the next event is expected to have. */
   nextRevision: number
   /** True if a read has skipped revisions, because the server hides or has removed those events. */
@@ -28,7 +46,7 @@ export type NewOnAirEvent = OnAirReport & {
   readonly metadata: Omit<RoomEventMetadata, 'schema' | 'recordedAt' | 'salt' | 'sdkAppId'>
 }
 
-type ReportedTime = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'claimedAt'>
+type ReportedTime = Pick<IndexedOnAirEvent['metadata'], 'occurredAt' | 'timeSource' | 'claimedAt'>
 
 /**
  * Builds the deduplication key for one account's presence report. The key uses the vendor's timestamp, because the receipt time differs on
@@ -50,10 +68,12 @@ export const withAccounts = (callback: PresenceCallback, accounts: readonly stri
   data: { ...callback.data, accounts },
 })
 
-const createState = (): OnAirState => ({
+const createState = (roomId: string): OnAirState => ({
+  roomId,
+  compactedThrough: -1,
   seatEvents: new Map(),
   seatHolders: new Set(),
-  presenceKeys: new Set(),
+  presenceKeys: new Map(),
   nextRevision: 0,
   hasMissingEvents: false,
 })
@@ -62,26 +82,31 @@ const createState = (): OnAirState => ({
  * Applies events to the state in place. Mutation is safe, because applying an event twice has no further effect, and rewriting the stream
  * clears the cache.
  */
-const evolve = (state: OnAirState = createState(), events: readonly RecordedEvent[]): OnAirState => {
+const evolve = (previous: OnAirState | undefined, events: readonly RecordedEvent[]): OnAirState => {
+  const state = previous ?? createState(parseOnAirStreamName(events[0]!.stream))
   for (const { revision } of events) {
     state.hasMissingEvents ||= revision > state.nextRevision
     state.nextRevision = Math.max(state.nextRevision, revision + 1)
   }
-  const ownEvents = events.filter(({ foreign }) => foreign === undefined)
-  for (const event of ownEvents as unknown as readonly (OnAirReport & { readonly id: string; readonly metadata: RoomEventMetadata })[]) {
-    if (event.type === 'SeatsChanged') {
-      const { occurredAt, recordedAt, source } = event.metadata
-      state.seatEvents.set(event.id, { id: event.id, type: event.type, data: event.data, metadata: { occurredAt, recordedAt, source } })
-      for (const account of listSeatHolders(event)) {
-        state.seatHolders.add(account)
-      }
-    } else if (event.type === 'PresenceChanged') {
-      for (const account of event.data.accounts) {
-        state.presenceKeys.add(toPresenceKey(account, event.data, event.metadata))
-      }
-    }
+  for (const event of events.filter(({ foreign }) => foreign === undefined)) {
+    addEvent(state, event as unknown as IndexedOnAirEvent, event.revision)
   }
   return state
+}
+
+const addEvent = (state: OnAirState, event: IndexedOnAirEvent, revision: number): void => {
+  if (event.type === 'SeatsChanged') {
+    const { id, type, data } = event
+    const { occurredAt, recordedAt, source } = event.metadata
+    state.seatEvents.set(id, { id, type, data, revision, metadata: { occurredAt, recordedAt, source } })
+    for (const account of listSeatHolders(event)) {
+      state.seatHolders.add(account)
+    }
+  } else if (event.type === 'PresenceChanged') {
+    for (const account of event.data.accounts) {
+      state.presenceKeys.set(toPresenceKey(account, event.data, event.metadata), revision)
+    }
+  }
 }
 
 export const listSeatHolders = ({ data }: Pick<SeatsCallback, 'data'>): readonly string[] =>
@@ -126,7 +151,12 @@ export class OnAirStreamStore {
   private readonly ledger: RoomLedger
   private readonly stamp: EnvelopeContext
 
-  constructor(store: EventStore, ledger: RoomLedger, stamp: EnvelopeContext) {
+  constructor(
+    store: EventStore,
+    ledger: RoomLedger,
+    stamp: EnvelopeContext,
+    private readonly index?: OnAirIndex,
+  ) {
     this.ledger = ledger
     this.stamp = stamp
     this.aggregates = new AggregateStore<OnAirState | undefined>({
@@ -135,29 +165,48 @@ export class OnAirStreamStore {
       evolve,
       weigh: (state) => (state ? state.seatEvents.size + state.presenceKeys.size : 0),
       maxWeight: maxCachedItems,
+      compaction: {
+        compact: (state) => state && this.compact(state),
+        isCompacted: (state) => state !== undefined && state.compactedThrough >= 0,
+        needsFullState: (error) => error instanceof IndexBehindError,
+        loadSnapshot: (stream) => this.loadSnapshot(stream),
+      },
     })
   }
 
-  async load(roomId: string): Promise<OnAirState> {
-    const { state } = await this.aggregates.load(toOnAirStreamName(roomId))
-    return state ?? createState()
+  /** @param query Selects the older events that the state must include. */
+  async load(roomId: string, query: OnAirHistoryQuery): Promise<OnAirState> {
+    const stream = toOnAirStreamName(roomId)
+    const { state = createState(roomId) } = await this.aggregates.load(stream)
+    return this.addOlderEvents(state, query) ?? (await this.aggregates.loadFull(stream)).state ?? createState(roomId)
+  }
+
+  /** Returns the accounts that have ever held one of the room's seats. */
+  async loadSeatHolders(roomId: string): Promise<ReadonlySet<string>> {
+    return (await this.aggregates.load(toOnAirStreamName(roomId))).state?.seatHolders ?? new Set()
   }
 
   /**
    * Appends the events that `decide` returns, skipping undefined items.
    * @param decide Must be pure, because it runs again after a conflict with another writer.
+   * @param query Selects the older events that `decide` needs. Default: all.
    * @returns The `position` of the stream's last event, and a `written` flag for each item that says whether this call wrote it.
    * @throws StoreUnavailableError if the store failed. The events may have been written.
    */
   async append(
     roomId: string,
     decide: (state: OnAirState) => readonly (NewOnAirEvent | undefined)[],
+    query: OnAirHistoryQuery = { since: '' },
   ): Promise<{ readonly written: readonly boolean[]; readonly position: string }> {
     const stream = toOnAirStreamName(roomId)
     const { result, appended, revision, position } = await this.aggregates.handle(
       stream,
       (state) => {
-        const items = decide(state ?? createState())
+        const completeState = this.addOlderEvents(state ?? createState(roomId), query)
+        if (!completeState) {
+          throw new IndexBehindError()
+        }
+        const items = decide(completeState)
         return { events: items.flatMap((event) => (event ? [this.addMetadata(event)] : [])), result: items }
       },
       { verifyAuthor: false },
@@ -168,6 +217,52 @@ export class OnAirStreamStore {
       written: result.map((event) => event !== undefined && appendedIds.has(event.id)),
       position: encodePosition({ stream, revision }),
     }
+  }
+
+  /** Starts a long stream at its last indexed event. The index of a restricted stream may lack events, so such a stream is read. */
+  private loadSnapshot(stream: string): VersionedState<OnAirState> | undefined {
+    const roomId = parseOnAirStreamName(stream)
+    return this.index?.readOnAirHistory((history) => {
+      const head = history.getHead(roomId)
+      if (!head || head.revision < compactionThreshold || this.index?.isRestricted(stream)) {
+        return undefined
+      }
+      const seatHolders = new Set(history.listSeatHolders(roomId))
+      return { ...head, state: { ...createState(roomId), seatHolders, compactedThrough: head.revision, nextRevision: head.revision + 1 } }
+    })
+  }
+
+  /** Drops the events that the index has. */
+  private compact(state: OnAirState): OnAirState {
+    const { roomId, seatEvents, presenceKeys } = state
+    if (seatEvents.size + presenceKeys.size <= compactionThreshold) {
+      return state
+    }
+    const compactedThrough = this.index?.readOnAirHistory((history) => history.getHead(roomId))?.revision ?? -1
+    if (compactedThrough <= state.compactedThrough) {
+      return state
+    }
+    return {
+      ...state,
+      compactedThrough,
+      seatEvents: new Map(seatEvents.entries().filter(([, { revision }]) => revision > compactedThrough)),
+      presenceKeys: new Map(presenceKeys.entries().filter(([, revision]) => revision > compactedThrough)),
+    }
+  }
+
+  /** Returns the state together with the omitted events that match the query, or undefined if the index cannot supply them. */
+  private addOlderEvents(state: OnAirState, query: OnAirHistoryQuery): OnAirState | undefined {
+    const { roomId, compactedThrough } = state
+    const events =
+      compactedThrough < 0 ? [] : this.index?.readOnAirHistory((history) => history.findEvents(roomId, compactedThrough, query))
+    if (!events || events.length === 0) {
+      return events && state
+    }
+    const copy = { ...state, seatEvents: new Map(state.seatEvents), presenceKeys: new Map(state.presenceKeys) }
+    for (const event of events) {
+      addEvent(copy, event, compactedThrough)
+    }
+    return copy
   }
 
   private addMetadata({ metadata, ...event }: NewOnAirEvent): EventToAppend {

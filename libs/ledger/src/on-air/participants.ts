@@ -60,7 +60,7 @@ export class ParticipantTracker {
    * @throws StoreUnavailableError
    */
   async findInStore(roomId: string, accounts: readonly string[]): Promise<readonly string[]> {
-    const [room, { seatHolders }] = await Promise.all([this.ledger.loadCurrent(roomId), this.streams.load(roomId)])
+    const [room, seatHolders] = await Promise.all([this.ledger.loadCurrent(roomId), this.streams.loadSeatHolders(roomId)])
     const recentOwners = new Set(listOwners(room.facts))
     // A snapshot does not distinguish former owners from administrators. If it lists one of the accounts, read the full history to find out
     // whether that account was an owner.

@@ -1,7 +1,15 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { LiveEngineClient } from '#live-engine'
-import { buildBroadcasts, findSeatDifferences, getOccupiedSeats, ledgerActor, type RoomState } from '#room'
+import {
+  buildBroadcasts,
+  findSeatDifferences,
+  getOccupiedSeats,
+  getTimeRangeOfLife,
+  type RoomLifeBounds,
+  ledgerActor,
+  type RoomState,
+} from '#room'
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
 import type { PresenceFilter } from './presence-filter.js'
@@ -42,8 +50,9 @@ export class SeatReconciler implements SeatCheck {
     if (room.life?.status !== 'active') {
       return 'skipped'
     }
-    const { seatEvents } = await this.deps.streams.load(roomId)
-    const hasOccupiedSeat = seatEvents.size > 0 && getOccupiedSeats(getCurrentLife(roomId, room), [...seatEvents.values()]).length > 0
+    const life = getCurrentLife(roomId, room)
+    const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
+    const hasOccupiedSeat = seatEvents.size > 0 && getOccupiedSeats(life, [...seatEvents.values()]).length > 0
     return hasOccupiedSeat ? this.compare(this.deps.backgroundLive, roomId, room) : 'skipped'
   }
 
@@ -74,10 +83,10 @@ export class SeatReconciler implements SeatCheck {
       } as const
       return [{ id: deriveId('seats', roomId, observedAt, JSON.stringify(seats)), type: 'SeatsChanged', data: { roomId, seats }, metadata }]
     }
-    const { written } = await this.deps.streams.append(roomId, decide)
+    const { written } = await this.deps.streams.append(roomId, decide, selectLife(life))
 
     // A stale response confirms nothing, so it must not narrow the time range of the next change that is found.
-    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId)) !== 'stale') {
+    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId, selectLife(life))) !== 'stale') {
       this.lastCheckedAt.set(roomKey, observedAt)
     }
     if (written.length === 0) {
@@ -92,3 +101,5 @@ const getCurrentLife = (roomId: string, room: RoomState) => {
   const [current, previous] = buildBroadcasts(roomId, room).toReversed()
   return { ...current!, previousEnd: previous?.endedAt ?? previous?.endedWithin?.by }
 }
+
+const selectLife = (life: RoomLifeBounds) => ({ since: getTimeRangeOfLife(life).from ?? '' })

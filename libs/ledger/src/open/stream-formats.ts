@@ -9,7 +9,7 @@ import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedE
 import {
   accessEventType,
   accessLogStream,
-  allowlistedCallbackStreamPrefix,
+  keptCallbackStreamPrefix,
   erasuresStream,
   expiredRoomStreamPrefix,
   legalHoldsStream,
@@ -112,7 +112,7 @@ const isDriftDecision: fieldChecks.Check = (value) => typeof value === 'string' 
 export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
   Object.entries({
     [quarantinePrefix]: audited({ CallbackQuarantined: storedCallback, CallbackReplayed: { eventId: isString }, [emptiedEventType]: {} }),
-    [allowlistedCallbackStreamPrefix]: audited({ CallbackKept: storedCallback, [emptiedEventType]: {} }),
+    [keptCallbackStreamPrefix]: audited({ CallbackKept: storedCallback, [emptiedEventType]: {} }),
     // Retention also empties the foreign events of a room, which may have no recording time.
     [expiredRoomStreamPrefix]: withTypes({ [emptiedEventType]: withShape('metadata', { erasure: objectWith({ id: isString }) }) }),
     [accessLogStream]: audited({

@@ -40,7 +40,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
   // The vendor added recording callbacks in March 2026 (https://www.tencentcloud.com/document/product/647/64413), and is likely to add
   // others.
   it.each(['Live.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
-    'stores callbacks for the allowlisted command %s, but quarantines a command with a similar name',
+    'stores callbacks for the kept command %s, but quarantines a command with a similar name',
     async (command) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [command] })

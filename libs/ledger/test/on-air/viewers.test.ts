@@ -19,7 +19,11 @@ const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => 
   const store = storeMethods as EventStore
   const stamp = { sdkAppId: 1, now: () => report.occurredAt }
   const ledger = createRoomLedger(store, stamp)
-  const roomIndex = { status: () => ({ caughtUp }), isParticipant: () => false } as unknown as ParticipantIndex
+  const roomIndex = {
+    status: () => ({ caughtUp }),
+    isParticipant: () => false,
+    readOnAirHistory: () => undefined,
+  } as unknown as ParticipantIndex
   const read = () => ({ kind: 'ignored', command: '', onAir: report }) as const
   return createCallbackReceiver({ store, ledger, ...stamp, roomIndex, read, recordOnAir: true }).receive({ body: '', receivedFrom: '::1' })
 }

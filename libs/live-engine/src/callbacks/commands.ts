@@ -14,7 +14,7 @@ export interface UnrecognizedCallback {
   readonly why: string
 }
 
-/** A recognized callback type. `kind` is `room` if the type reports a room change, and `other` for any other known or allowlisted type. */
+/** A recognized callback type. `kind` is `room` if the type reports a room change, and `other` for any other known or kept type. */
 type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**

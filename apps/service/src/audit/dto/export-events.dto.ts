@@ -5,7 +5,7 @@ import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
-/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, erasures, restores, and holds. */
+/** The event types in the Merkle tree: room events, quarantined or kept callbacks, access logs, anomaly reviews, erasures, restores, and holds. */
 const auditedTypes = [
   ...roomEventTypes,
   ...onAirEventTypes,

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject, RecordedEvent } from '#store'
-import type { PreActionCallbackResponse } from '../../callbacks/raw-callback.js'
+import type { BeforeHookResponse } from '../../callbacks/raw-callback.js'
 import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
 
 /** Matches the names of the query parameters and headers that are set only by the vendor or a proxy. Their values contain no user input. */
@@ -11,8 +11,8 @@ const fixedRequestFields =
 export const getCallbackEvidence = ({ metadata }: Pick<RecordedEvent, 'metadata'>): CallbackEvidence | undefined =>
   metadata['callback'] as CallbackEvidence | undefined
 
-const getResponse = ({ data }: Pick<RecordedEvent, 'data'>): PreActionCallbackResponse | undefined =>
-  data['response'] as PreActionCallbackResponse | undefined
+const getResponse = ({ data }: Pick<RecordedEvent, 'data'>): BeforeHookResponse | undefined =>
+  data['response'] as BeforeHookResponse | undefined
 
 /** Lists the values in an event's stored callback: its body, the rest of its request, and the response to a before-hook. */
 export const readCallbackValues = (event: RecordedEvent): readonly BodyValue[] => {
