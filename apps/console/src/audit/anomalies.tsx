@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { api, toProblem } from '../api/client.js'
-import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
@@ -11,13 +11,14 @@ import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
 import { AuditLayout } from './audit-layout.js'
 import { getAnomalyKey, useAnomalySummary, type Anomaly } from './open-anomalies.js'
 
 /** The maximum number of anomalies that one review note can cover. */
 const maxSelected = 100
 
-/** An inbox of anomalies, newest first. By default, it lists those that have not been reviewed. One note can cover several anomalies. */
+/** An inbox of anomalies, most serious first. By default, it lists the unreviewed ones. One note can cover several anomalies. */
 export const AnomaliesPage = () => (
   <AuditLayout>
     <AnomalyInbox />
@@ -25,19 +26,14 @@ export const AnomaliesPage = () => (
 )
 
 const AnomalyInbox = () => {
-  const { anomalies, audit: texts, any, rooms, history, fields } = useUiStrings()
+  const { anomalies, audit: texts, any, rooms, history, fields, event } = useUiStrings()
   const canReadRooms = useHasScope()('rooms:read')
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
   const showsRoutine = search['routine'] === 'show'
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
-  const query = api.useInfiniteQuery(
-    'get',
-    '/v1/audit/anomalies',
-    { params: { query: { ...filter, routine: showsRoutine ? undefined : false, limit: maxSelected } } },
-    paginationOptions,
-  )
+  const query = useAnomaliesBySeverity({ ...filter, routine: showsRoutine ? undefined : false, limit: maxSelected })
   const loadMore = useLoadMore(query)
   const [selected, setSelected] = useState<readonly Anomaly[]>([])
   const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
@@ -47,7 +43,7 @@ const AnomalyInbox = () => {
         ? selected.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
         : [...selected, anomaly].slice(-maxSelected),
     )
-  const titles = Object.fromEntries(Object.entries(anomalies).map(([name, { title }]) => [name, title]))
+  const titles = Object.fromEntries(kindsBySeverity.map((name) => [name, anomalies[name].title]))
   const columns: readonly TableColumn<Anomaly>[] = [
     {
       title: texts.select,
@@ -63,7 +59,8 @@ const AnomalyInbox = () => {
     },
     { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
     { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => (canReadRooms ? <RoomLink roomId={roomId} /> : roomId) },
-    { title: texts.detected, className: 'recent self-evident', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
+    { title: event.occurred, className: 'when inline', cell: ({ occurredAt }) => <Time at={occurredAt} /> },
+    { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
   const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies} />
   return (
@@ -92,7 +89,8 @@ const AnomalyInbox = () => {
             if (items.length === 0) {
               return emptyMessage
             }
-            const counts = Object.entries(data.pages[0]?.total ?? {}).map(([name, count]) => `${titles[name]}: ${count}`)
+            const totals = data.pages[0]?.total ?? {}
+const counts = kindsBySeverity.filter((name) => totals[name]).map((name) => `${titles[name]}: ${totals[name]}`)
             return (
               <>
                 <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} counts={counts} />
@@ -174,7 +172,7 @@ const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
     <>
       <Sentence text={summarize(anomaly)} />
       <span className="line quiet tags">
-        <Badge tone={kind === 'operator-new-to-room' ? 'quiet' : 'warn'} title={anomalies[kind].detail}>
+        <Badge tone={toneByKind[kind]} title={anomalies[kind].detail}>
           {anomalies[kind].title}
         </Badge>
         {'namedBefore' in anomaly && anomaly.namedBefore && ` · ${texts.namedBefore}`}

@@ -9,10 +9,13 @@ import { SigningStoppedAlert } from './restores.js'
 
 /** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
-  const { layout, audit: texts, legalHolds, erasures } = useUiStrings()
+  const { layout, audit: texts, ownerChanges, people, evidenceDownload, legalHolds, erasures } = useUiStrings()
   const hasScope = useHasScope()
   const tabs = [
     ['/audit', texts.tabs.lookup],
+    ['/audit/owner-changes', ownerChanges.title],
+    ['/audit/people', people.title],
+    ['/audit/evidence', evidenceDownload.title],
     ['/audit/anomalies', texts.anomalies],
     ['/audit/legal-holds', legalHolds.title],
     ['/audit/erasures', erasures.title],

@@ -5,6 +5,7 @@ import { Button, DownloadLink, EmptyState, QueryResult, Notice, Section } from '
 import { useReadiness } from '../health/readiness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
+import { EvidencePageLink } from './evidence.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
 import { RestoreList } from './restores.js'
 
@@ -23,7 +24,7 @@ export const IntegrityPage = () => {
         <QueryResult query={check}>{(result) => <IntegrityMessage result={result} isSigningStopped={isSigningStopped} />}</QueryResult>
       </Section>
       <RestoreList />
-      <Section title={texts.offline}>
+      <Section title={texts.offline} actions={<EvidencePageLink search={{}} />}>
         <ul className="items wraps">
           <li>
             <FileDescription name="key" />

@@ -15,6 +15,7 @@ import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
 import { TimeOrRange } from '../room/shared.js'
+import { EvidencePageLink } from './evidence.js'
 
 interface OwnerQuery {
   readonly roomId: string
@@ -68,12 +69,11 @@ const fetchOwner = async ({ roomId: roomText, at }: OwnerQuery, zone: string, la
   // If the ledger does not know the room, there is no owner trail to fetch.
   const trail =
     canReadRooms && data.evidence.length > 0
-      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } })
+      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, } })
       : undefined
   return {
     ...data,
     owners: trail?.data?.items.filter(({ eventId }) => data.evidence.includes(eventId)) ?? [],
-    roomName: room?.roomName,
   }
 }
 
@@ -108,7 +108,7 @@ interface LookupProps {
 const Result = ({ lookup }: LookupProps) => {
   const texts = useUiStrings().audit
   const formatTime = useTimeFormat()
-  const { owner, candidates, roomId, roomName, at, sentence, evidence } = lookup
+  const { owner, candidates, roomId, roomName, at, sentence, evidence, imported } = lookup
   const [room, time] = [markName(roomName || roomId), formatTime(at)]
   const withoutOwner = candidates ? texts.ownerUnknown(room, time) : texts.noOwner(room, time)
   return (
@@ -120,6 +120,7 @@ const Result = ({ lookup }: LookupProps) => {
             <Sentence text={owner === null ? withoutOwner : texts.ownedRoom(markName(owner), room, time)} />
           </h3>
           <p className="quiet small">{sentence}</p>
+{imported && <p className="unsure small">{texts.importedEvidence}</p>}
         </div>
       </div>
       {evidence.length > 0 && <ResultActions lookup={lookup} />}
@@ -147,6 +148,7 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
         href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)}
         fileName={`${roomId}.ndjson`}
       />
+      <EvidencePageLink search={{ roomId }} />
       <CopyButton text={sentence} label={texts.copyStatement} />
       {canReadRooms && (
         <Link className="button plain" to="/rooms/$roomId" params={{ roomId }}>

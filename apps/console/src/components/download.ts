@@ -1,7 +1,7 @@
 import { formatCsvRow } from '#formats'
 
-/** Saves text as a file on the user's computer. */
-export const downloadText = (name: string, type: string, ...content: readonly string[]): void => {
+/** Saves text or a fetched response as a file on the user's computer. */
+export const downloadText = (name: string, type: string, ...content: readonly BlobPart[]): void => {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(new Blob([...content], { type }))
   link.download = name

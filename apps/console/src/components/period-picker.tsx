@@ -11,7 +11,12 @@ interface PeriodPickerProps {
   readonly period: Period
   /** Shows the first and last day of every period, not only of a custom range. */
   readonly showsRange?: boolean
+  /** Adds the option "All time", and makes it the default. */
+  readonly allowsAllTime?: boolean
 }
+
+/** Returns true if the query string selects no period. */
+export const isAllTime = (search: SearchParams, { kind }: Period): boolean => kind === 'last30Days' && search['period'] !== '30d'
 
 /** Returns a function that replaces the period in the URL and keeps the other filters. */
 export const useSetPeriod = (): ((params: SearchParams) => void) => {
@@ -20,8 +25,8 @@ export const useSetPeriod = (): ((params: SearchParams) => void) => {
 }
 
 /** The fields that select a recent period, a calendar period, or a custom range. Place them in a `FilterBar`. */
-export const PeriodPicker = ({ period, showsRange }: PeriodPickerProps) => {
-  const texts = useUiStrings().broadcasts
+export const PeriodPicker = ({ period, showsRange, allowsAllTime }: PeriodPickerProps) => {
+  const { broadcasts: texts, allTime } = useUiStrings()
   const [search] = useFilters()
   const setPeriod = useSetPeriod()
   const { kind, dates, today, previousDate, nextDate } = period
@@ -34,13 +39,14 @@ export const PeriodPicker = ({ period, showsRange }: PeriodPickerProps) => {
     setPeriod(newRange.from > newRange.to ? { from: date, to: date } : newRange)
   }
   const hasRangeFields = showsRange || kind === 'range'
+  const last30DaysValue = allowsAllTime ? '30d' : ''
   return (
     <>
       <label>
         {texts.period}
         <Select
-          options={{ '7d': texts.last7Days, '': texts.last30Days, ...texts.periods }}
-          value={{ range: 'range', last30Days: '' }[kind as string] ?? search['period']}
+          options={{ ...(allowsAllTime && { '': allTime }), '7d': texts.last7Days, [last30DaysValue]: texts.last30Days, ...texts.periods }}
+          value={{ range: 'range', last30Days: isAllTime(search, period) ? '' : last30DaysValue }[kind as string] ?? search['period']}
           onChange={({ target }) => selectKind(target.value)}
         />
       </label>

@@ -1,6 +1,8 @@
+import { auditListTexts } from './audit-lists.js'
 import { formatNumber, pluralize } from './format.js'
 
 export const auditTexts = {
+  ...auditListTexts,
   audit: {
     integrity: ['Ledger integrity', '账本完整性'],
     key: ['Public key', '公钥'],
@@ -34,6 +36,7 @@ export const auditTexts = {
     ownedRoom: (owner: string, room: string, at: string) => [`${owner} owned ${room} on ${at}`, `${at}，${room} 的房主是 ${owner}`],
     ownerUnknown: (room: string, at: string) => [`The owner of ${room} on ${at} is unknown`, `${at}，${room} 的房主未知`],
     noOwner: (room: string, at: string) => [`${room} had no known owner on ${at}`, `${at}，${room} 没有已知的房主`],
+    importedEvidence: ['This result rests on events from a file, so it is only as trustworthy as that import.', '此结果依据的事件来自导入的文件，其可信度取决于该文件。'],
     copyStatement: ['Copy statement', '复制结论'],
     recordedLater: [
       'This owner was not yet known at that time. The evidence was recorded later.',
@@ -61,7 +64,7 @@ export const auditTexts = {
     },
     intact: ['The ledger is intact', '账本完好无损'],
     signatureValid: ['The latest checkpoint has a valid signature', '最新检查点的签名有效'],
-    showRoutine: ['Show routine handovers', '显示常规转让'],
+    showRoutine: ['Show routine handovers and actions', '显示常规转让和操作'],
     namedBefore: ['Previously an owner or admin', '此前已是房主或管理员'],
     viewEvent: ['View event', '查看事件'],
     earlierEvent: ['Earlier event', '之前的事件'],
@@ -100,6 +103,12 @@ export const auditTexts = {
     /** Descriptions of the most common requests in the access log. Any other request is shown only by its route. */
     calls: {
       'GET /v1/audit/owner': ['Looked up an owner', '查询了房主'],
+      'GET /v1/audit/owner-changes': ['Listed owner changes', '查看了房主变更'],
+      'GET /v1/audit/activity': ['Listed a person’s activity', '查看了人员的操作记录'],
+      'GET /v1/audit/evidence': ['Downloaded evidence', '下载了证据包'],
+      'GET /v1/legal-holds': ['Listed legal holds', '查看了法律保全'],
+      'POST /v1/legal-holds': ['Placed a legal hold', '设置了法律保全'],
+      'POST /v1/legal-holds/{holdId}/release': ['Released a legal hold', '解除了法律保全'],
       'GET /v1/audit/report': ['Opened a printable report', '打开了可打印的报告'],
       'GET /v1/audit/export': ['Exported events', '导出了事件'],
       'GET /v1/audit/events/{eventId}': ['Viewed an event', '查看了事件'],

@@ -1,0 +1,45 @@
+import type { ReactNode } from 'react'
+import { withBasePath } from '../api/client.js'
+import { paginationOptions, type PagedQuery } from '../api/pagination.js'
+import { useFilters, type SearchParams } from '../components/filters.js'
+import { DownloadLink } from '../components/page.js'
+import { isAllTime } from '../components/period-picker.js'
+import { usePeriod } from '../components/period.js'
+import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+
+/** Each request for these lists is recorded in the access log, so they are not refetched when the window regains the focus. */
+export const auditListOptions = { ...paginationOptions, refetchOnWindowFocus: false, refetchOnReconnect: false }
+
+/** Returns the period in the page's URL, and the API parameters that select it. An audit covers all time by default. */
+export const useAuditPeriod = () => {
+  const [search] = useFilters()
+  const period = usePeriod(search)
+  const zone = useTimeZoneName()
+  return { period, range: isAllTime(search, period) ? undefined : { from: period.from, to: period.end, zone } }
+}
+
+interface ListSummaryProps {
+  readonly path: string
+  readonly filter: SearchParams
+  readonly query: PagedQuery
+  readonly formatCount: (count: number) => string
+  /** Further actions. */
+  readonly children?: ReactNode
+}
+
+/** Shows the number of matches on all pages, and a link that downloads them. */
+export const ListSummary = ({ path, filter, query, formatCount, children }: ListSummaryProps) => {
+  const { downloadCsv } = useUiStrings()
+  const { total, indexLag } = (query.data?.pages[0] ?? {}) as { readonly total?: number; readonly indexLag?: number }
+  if (total === undefined || indexLag !== undefined) {
+    return null
+  }
+  const params = Object.entries({ ...filter, format: 'csv', bom: 'true' }).filter(([, value]) => value)
+  return (
+    <p className="row">
+      <strong role="status">{formatCount(total)}</strong>
+      <DownloadLink kind="plain" label={downloadCsv} href={withBasePath(`${path}?${new URLSearchParams(params)}`)} />
+      {children}
+    </p>
+  )
+}

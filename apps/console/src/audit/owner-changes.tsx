@@ -1,0 +1,74 @@
+import { api, type Schemas } from '../api/client.js'
+import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { AccountLink, EventLink, Id, RoomLink } from '../components/inline.js'
+import { Section } from '../components/page.js'
+import { PeriodPicker } from '../components/period-picker.js'
+import { PagedTable, type TableColumn } from '../components/table.js'
+import { useUiStrings } from '../preferences/preferences.js'
+import { ActorLabel, ImportedBadge, TimeOrRange } from '../room/shared.js'
+import { AuditLayout } from './audit-layout.js'
+import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
+import { EvidencePageLink } from './evidence.js'
+
+type OwnerChange = Schemas['OwnerChangesItem']
+
+const path = '/v1/audit/owner-changes'
+
+/** Lists the owner changes of all rooms, with who made each change and why. */
+export const OwnerChangesPage = () => {
+  const { ownerChanges: texts, trail, rooms, history, fields } = useUiStrings()
+  const [{ account, by, ...roomAndPeriod }] = useFilters()
+  const { period, range } = useAuditPeriod()
+  const filter = { ...range, roomId: roomAndPeriod['roomId'], account, by }
+  const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
+  const columns: readonly TableColumn<OwnerChange>[] = [
+    { title: history.time, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
+    { title: rooms.room, className: 'stacked', cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} /> },
+    { title: texts.previousOwner, cell: ({ from }) => <Owner account={from} /> },
+    { title: fields.newOwner, cell: ({ to }) => <Owner account={to} /> },
+    {
+      title: trail.changedBy,
+      cell: (change) => (change.since === null && !change.requestedBy ? <span className="unsure">{trail.notReported}</span> : <ActorLabel {...change} />),
+    },
+    { title: trail.evidence, className: 'recent', cell: (change) => <Source change={change} /> },
+  ]
+  return (
+    <AuditLayout>
+      <Section title={texts.title} description={texts.description}>
+        <FilterBar>
+          <PeriodPicker period={period} allowsAllTime />
+          <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
+          <TextFilter name="account" label={texts.account} suggest="accounts" />
+          <TextFilter name="by" label={trail.changedBy} suggest="accounts" />
+        </FilterBar>
+        <ListSummary path={path} filter={filter} query={query} formatCount={texts.count}>
+          <EvidencePageLink search={roomAndPeriod} />
+        </ListSummary>
+        <PagedTable label={texts.title} columns={columns} query={query} keyOf={({ eventId, link }) => `${eventId} ${link}`} emptyText={texts.empty} rowHeight={56} hasExternalSearch />
+      </Section>
+    </AuditLayout>
+  )
+}
+
+const Owner = ({ account }: { readonly account: string | null }) => {
+  const texts = useUiStrings().ownerChanges
+  if (account === null) {
+    return <span className="unsure">{texts.unknownOwner}</span>
+  }
+  return (
+    <Id value={account}>
+      <AccountLink account={account} />
+    </Id>
+  )
+}
+
+const Source = ({ change: { eventId, link, source, imported } }: { readonly change: OwnerChange }) => {
+  const { trail, sources } = useUiStrings()
+  const origin = imported ? <ImportedBadge /> : sources[source]
+  return (
+    <>
+      <EventLink eventId={eventId}>{origin}</EventLink>
+      {link === 'inferred' && <span className="line unsure">{trail.inferred}</span>}
+    </>
+  )
+}

@@ -1,0 +1,64 @@
+import { Link } from '@tanstack/react-router'
+import { UserSearch } from 'lucide-react'
+import { api, type Schemas } from '../api/client.js'
+import { toneByStatus } from '../commands/progress.js'
+import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { Badge, EventLink, RoomLink } from '../components/inline.js'
+import { EmptyState, Section } from '../components/page.js'
+import { PeriodPicker } from '../components/period-picker.js'
+import { PagedTable, type TableColumn } from '../components/table.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+import { ImportedBadge } from '../room/shared.js'
+import { AuditLayout } from './audit-layout.js'
+import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
+
+const path = '/v1/audit/activity'
+
+/** Lists what one staff member, moderator, host, or credential did. */
+export const PeoplePage = () => {
+  const texts = useUiStrings().people
+  const [{ person }] = useFilters()
+  const { period } = useAuditPeriod()
+  return (
+    <AuditLayout>
+      <Section title={texts.title} description={texts.description}>
+        <FilterBar>
+          <TextFilter name="person" label={texts.person} suggest="accounts" />
+          <PeriodPicker period={period} allowsAllTime />
+        </FilterBar>
+        {person ? <Activity person={person} /> : <EmptyState icon={UserSearch} title={texts.prompt} />}
+      </Section>
+    </AuditLayout>
+  )
+}
+
+const Activity = ({ person }: { readonly person: string }) => {
+  const { people: texts, history, rooms, fields, eventTypes, operations } = useUiStrings()
+  const filter = { ...useAuditPeriod().range, person }
+  const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
+  const columns: readonly TableColumn<Schemas['ActivityItem']>[] = [
+    { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
+    {
+      title: history.event,
+      className: 'text',
+      cell: ({ eventId, type, reason, imported }) => (
+        <>
+          <EventLink eventId={eventId}>{eventTypes[type]}</EventLink> {imported && <ImportedBadge />}
+          {reason && <q className="line">{reason}</q>}
+        </>
+      ),
+    },
+    { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
+    { title: texts.role, cell: ({ role }) => texts.roles[role] },
+    { title: fields.status, className: 'narrow corner', cell: ({ status }) => status && <Badge tone={toneByStatus[status]}>{operations.statuses[status]}</Badge> },
+  ]
+  return (
+    <>
+      <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />
+      <p className="quiet small">
+        {texts.accessLogHint} <Link to="/audit/access-log">{texts.viewRequests}</Link>
+      </p>
+      <PagedTable label={texts.activity} columns={columns} query={query} keyOf={({ eventId }) => eventId} emptyText={texts.empty} hasExternalSearch />
+    </>
+  )
+}
