@@ -198,6 +198,8 @@ export interface CallbackEvidence {
   readonly optPlatform?: string
   /** The IP address of the sender, or `import` if the callback was backfilled. */
   readonly receivedFrom: string
+  /** The ID of the credential that imported the callback, or `room-ledger import`. Older events may not have it. */
+  readonly importedBy?: string
   /** The original time of receipt. Set if the callback waited in the inbox, was replayed from quarantine, or was imported with this time. */
   readonly receivedAt?: string
   readonly bodySha256: string

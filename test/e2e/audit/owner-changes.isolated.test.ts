@@ -152,6 +152,11 @@ describe('the evidence for an owner', () => {
     expect([text.includes('imported'), text.includes('by callback')]).toEqual([Boolean(imported), !imported])
   })
 
+  it('records who imported a fact', async () => {
+ const [{ eventId }] = (await get('/v1/owner-changes?roomId=old')).items
+ expect((await get(`/v1/audit/events/${eventId}`)).callback.importedBy).toBe('all')
+})
+
   it('names and reports only the broadcast of the requested time', async () => {
     expect(await get(`/v1/audit/owner?roomId=show&at=${at(1)}`)).toMatchObject({ owner: 'maya', roomName: 'Morning' })
     const { text } = await world.api('get', `/v1/audit/report?roomId=show&at=${at(21)}`).expect(200)

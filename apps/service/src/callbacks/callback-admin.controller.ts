@@ -3,7 +3,7 @@ import { CommandBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyRequest } from 'fastify'
 import type { ImportResult } from '#ledger'
-import { RequireScopes } from '#platform'
+import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { CallbackMonitor } from './callback-monitor.js'
 import { ImportCallbacksCommand } from './commands/import-callbacks.handler.js'
 import { ImportCallbacksDto } from './dto/import-callbacks.dto.js'
@@ -47,7 +47,7 @@ export class CallbackAdminController {
     summary: 'Import past callbacks',
     description: 'Returns one result per input line, after all callbacks have been stored.',
   })
-  async importCallbacks(@Body() { lines, lineNumbers }: ImportCallbacksDto): Promise<{ readonly results: readonly ImportResult[] }> {
-    return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, lineNumbers)) }
+  async importCallbacks(@Body() { lines, lineNumbers }: ImportCallbacksDto, @CurrentRequester() requester: Requester): Promise<{ readonly results: readonly ImportResult[] }> {
+    return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, lineNumbers, requester.id)) }
   }
 }

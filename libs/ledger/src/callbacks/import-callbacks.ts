@@ -15,11 +15,12 @@ export type ImportResult =
  * Imports past callbacks through the same pipeline that handles live callbacks.
  * @param now returns the current time in RFC 3339 format
  * @returns a function that imports JSON lines and resolves to one result per line once all are stored. `lineNumbers` gives each line's
- *   position in its file (default: 1, 2, …). Identical before-hooks can be told apart only by their line numbers.
+ *   position in its file (default: 1, 2, …). Identical before-hooks can be told apart only by their line numbers. `importedBy` is
+ *   the caller's credential ID, which the offline command does not have.
  */
 export const createCallbackImporter =
   ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string) =>
-  async (lines: readonly string[], lineNumbers?: readonly number[]): Promise<readonly ImportResult[]> => {
+  async (lines: readonly string[], lineNumbers?: readonly number[], importedBy = 'room-ledger import'): Promise<readonly ImportResult[]> => {
     const time = now()
     const parsedLines = lines.map((line) => parseImportLine(line, time))
     const callbacks = parsedLines.flatMap((line, index) => {
@@ -27,7 +28,7 @@ export const createCallbackImporter =
         return []
       }
       const lineNumber = lineNumbers?.[index] ?? index + 1
-      return [{ ...line, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }]
+      return [{ ...line, importedBy, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }]
     })
     const receipts = (await runImport(() => receiveAll(callbacks))).values()
     return parsedLines.map((line) => {

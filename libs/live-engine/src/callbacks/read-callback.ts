@@ -242,6 +242,7 @@ export const importedCallbackSource = 'import'
 export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   /** The sender's IP address, or `importedCallbackSource`. */
   readonly receivedFrom: string
+  readonly importedBy?: string | undefined
   /** The original receipt time (RFC 3339) of an imported or replayed callback. It is stored with the callback. */
   readonly receivedAt?: string | undefined
   /** True if an imported `receivedAt` had no offset. */
@@ -264,6 +265,7 @@ export const toStoredCallback = (raw: RawCallback, text: string, command: string
   ...(raw.clientIp !== undefined && { clientIp: raw.clientIp }),
   ...(raw.optPlatform !== undefined && { optPlatform: raw.optPlatform }),
   receivedFrom: raw.receivedFrom,
+  ...(raw.importedBy !== undefined && { importedBy: raw.importedBy }),
   bodySha256: hash('sha256', raw.body, 'hex'),
   ...(content !== undefined && { contentSha256: hashContent(content) }),
   body: text,

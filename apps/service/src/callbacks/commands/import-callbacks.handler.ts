@@ -8,6 +8,7 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
   constructor(
     readonly lines: readonly string[],
     readonly lineNumbers: readonly number[] | undefined,
+    readonly credentialId?: string,
   ) {
     super()
   }
@@ -18,10 +19,10 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
   constructor(@Inject(CALLBACK_IMPORTER) private readonly importLines: CallbackImporter) {}
 
-  async execute({ lines, lineNumbers }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
+  async execute({ lines, lineNumbers, credentialId }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
     if (lineNumbers && lineNumbers.length !== lines.length) {
       throw invalidFieldProblem('lineNumbers', 'must have one number for each line')
     }
-    return this.importLines(lines, lineNumbers)
+    return this.importLines(lines, lineNumbers, credentialId)
   }
 }
