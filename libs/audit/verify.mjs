@@ -1548,6 +1548,12 @@ var findDefect = (roomId, event, dataChecksByType) => {
 /** Compares two field values, which are scalars or short lists of integers. */
 var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
 // libs/room/src/room.ts
+/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
+var keepFirstCopies = (events) => {
+	const firstCopies = /* @__PURE__ */ new Map();
+	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? Infinity)) firstCopies.set(event.id, event);
+	return firstCopies.size === events.length ? events : [...firstCopies.values()];
+};
 /**
 * Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
 * dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
@@ -1587,7 +1593,7 @@ var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
 * different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
 */
 var sortAndDeduplicate = (facts) => {
-	const sorted = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
+	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
 	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
 	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
 	const duplicates = new Set(laterCopies);

@@ -138,7 +138,7 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
       const accountPage = await open(`/accounts/${account}`, 'privacy')
       await accountPage.getByRole('button', { name: 'Erase this account' }).click()
       await accountPage.getByText('A legal hold prevents this erasure').waitFor()
-      expect(await getSubmitButton(accountPage).isDisabled()).toBe(true)
+      expect(await getSubmitButton(accountPage).count()).toBe(0)
     })
 
     it('erases a person after the hold is released, and gets a receipt', async () => {

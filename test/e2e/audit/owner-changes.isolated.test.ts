@@ -153,9 +153,9 @@ describe('the evidence for an owner', () => {
   })
 
   it('records who imported a fact', async () => {
- const [{ eventId }] = (await get('/v1/owner-changes?roomId=old')).items
- expect((await get(`/v1/audit/events/${eventId}`)).callback.importedBy).toBe('all')
-})
+    const [{ eventId }] = (await get('/v1/owner-changes?roomId=old')).items
+    expect((await get(`/v1/audit/events/${eventId}`)).callback.importedBy).toBe('all')
+  })
 
   it('names and reports only the broadcast of the requested time', async () => {
     expect(await get(`/v1/audit/owner?roomId=show&at=${at(1)}`)).toMatchObject({ owner: 'maya', roomName: 'Morning' })

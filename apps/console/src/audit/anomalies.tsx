@@ -90,7 +90,7 @@ const AnomalyInbox = () => {
               return emptyMessage
             }
             const totals = data.pages[0]?.total ?? {}
-const counts = kindsBySeverity.filter((name) => totals[name]).map((name) => `${titles[name]}: ${totals[name]}`)
+            const counts = kindsBySeverity.filter((name) => totals[name]).map((name) => `${titles[name]}: ${totals[name]}`)
             return (
               <>
                 <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} counts={counts} />

@@ -28,7 +28,8 @@ export const EvidencePage = () => {
   const [{ roomId }] = useFilters()
   const { period, range } = useAuditPeriod()
   const { mutate, error, isPending } = useMutation({ mutationFn: downloadEvidence })
-  const submit = (read: FieldReader) => mutate({ ...range, roomId: read('roomId') || undefined, checkpoint: read('checkpoint') || undefined })
+  const submit = (read: FieldReader) =>
+    mutate({ ...range, roomId: read('roomId') || undefined, checkpoint: read('checkpoint') || undefined })
   return (
     <AuditLayout>
       <Section title={texts.title} description={texts.description} isCard>

@@ -23,12 +23,17 @@ export const OwnerChangesPage = () => {
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
   const columns: readonly TableColumn<OwnerChange>[] = [
     { title: history.time, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
-    { title: rooms.room, className: 'stacked', cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} /> },
+    {
+      title: rooms.room,
+      className: 'stacked',
+      cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} />,
+    },
     { title: texts.previousOwner, cell: ({ from }) => <Owner account={from} /> },
     { title: fields.newOwner, cell: ({ to }) => <Owner account={to} /> },
     {
       title: trail.changedBy,
-      cell: (change) => (change.since === null && !change.requestedBy ? <span className="unsure">{trail.notReported}</span> : <ActorLabel {...change} />),
+      cell: (change) =>
+        change.since === null && !change.requestedBy ? <span className="unsure">{trail.notReported}</span> : <ActorLabel {...change} />,
     },
     { title: trail.evidence, className: 'recent', cell: (change) => <Source change={change} /> },
   ]
@@ -44,7 +49,15 @@ export const OwnerChangesPage = () => {
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count}>
           <EvidencePageLink search={roomAndPeriod} />
         </ListSummary>
-        <PagedTable label={texts.title} columns={columns} query={query} keyOf={({ eventId, link }) => `${eventId} ${link}`} emptyText={texts.empty} rowHeight={56} hasExternalSearch />
+        <PagedTable
+          label={texts.title}
+          columns={columns}
+          query={query}
+          keyOf={({ eventId, link }) => `${eventId} ${link}`}
+          emptyText={texts.empty}
+          rowHeight={56}
+          hasExternalSearch
+        />
       </Section>
     </AuditLayout>
   )

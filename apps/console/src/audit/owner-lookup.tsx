@@ -69,7 +69,7 @@ const fetchOwner = async ({ roomId: roomText, at }: OwnerQuery, zone: string, la
   // If the ledger does not know the room, there is no owner trail to fetch.
   const trail =
     canReadRooms && data.evidence.length > 0
-      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, } })
+      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId } } })
       : undefined
   return {
     ...data,
@@ -120,7 +120,7 @@ const Result = ({ lookup }: LookupProps) => {
             <Sentence text={owner === null ? withoutOwner : texts.ownedRoom(markName(owner), room, time)} />
           </h3>
           <p className="quiet small">{sentence}</p>
-{imported && <p className="unsure small">{texts.importedEvidence}</p>}
+          {imported && <p className="unsure small">{texts.importedEvidence}</p>}
         </div>
       </div>
       {evidence.length > 0 && <ResultActions lookup={lookup} />}

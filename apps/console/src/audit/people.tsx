@@ -50,7 +50,11 @@ const Activity = ({ person }: { readonly person: string }) => {
     },
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
     { title: texts.role, cell: ({ role }) => texts.roles[role] },
-    { title: fields.status, className: 'narrow corner', cell: ({ status }) => status && <Badge tone={toneByStatus[status]}>{operations.statuses[status]}</Badge> },
+    {
+      title: fields.status,
+      className: 'narrow corner',
+      cell: ({ status }) => status && <Badge tone={toneByStatus[status]}>{operations.statuses[status]}</Badge>,
+    },
   ]
   return (
     <>
@@ -58,7 +62,14 @@ const Activity = ({ person }: { readonly person: string }) => {
       <p className="quiet small">
         {texts.accessLogHint} <Link to="/audit/access-log">{texts.viewRequests}</Link>
       </p>
-      <PagedTable label={texts.activity} columns={columns} query={query} keyOf={({ eventId }) => eventId} emptyText={texts.empty} hasExternalSearch />
+      <PagedTable
+        label={texts.activity}
+        columns={columns}
+        query={query}
+        keyOf={({ eventId }) => eventId}
+        emptyText={texts.empty}
+        hasExternalSearch
+      />
     </>
   )
 }

@@ -4,7 +4,10 @@ export const auditListTexts = {
   allTime: ['All time', '全部时间'],
   ownerChanges: {
     title: ['Owner changes', '房主变更'],
-    description: ['Every change of owner in every room, including those that no callback reported.', '所有房间的每一次房主变更，包括没有回调上报的变更。'],
+    description: [
+      'Every change of owner in every room, including those that no callback reported.',
+      '所有房间的每一次房主变更，包括没有回调上报的变更。',
+    ],
     account: ['Previous or new owner', '原房主或新房主'],
     previousOwner: ['Previous owner', '原房主'],
     unknownOwner: ['Unknown', '未知'],
@@ -15,7 +18,10 @@ export const auditListTexts = {
     title: ['People', '人员'],
     description: ['What one person did to rooms, at the vendor or through this service.', '某个人在服务商处或通过本服务对房间执行的操作。'],
     person: ['Person', '人员标识'],
-    prompt: ['Enter a vendor account, an API key’s ID, or the name for which commands were sent.', '请输入服务商账号、API 密钥 ID 或命令所代表的用户名。'],
+    prompt: [
+      'Enter a vendor account, an API key’s ID, or the name for which commands were sent.',
+      '请输入服务商账号、API 密钥 ID 或命令所代表的用户名。',
+    ],
     activity: ['Activity', '操作记录'],
     role: ['Acted', '操作方式'],
     roles: {

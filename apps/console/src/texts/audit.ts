@@ -36,7 +36,10 @@ export const auditTexts = {
     ownedRoom: (owner: string, room: string, at: string) => [`${owner} owned ${room} on ${at}`, `${at}，${room} 的房主是 ${owner}`],
     ownerUnknown: (room: string, at: string) => [`The owner of ${room} on ${at} is unknown`, `${at}，${room} 的房主未知`],
     noOwner: (room: string, at: string) => [`${room} had no known owner on ${at}`, `${at}，${room} 没有已知的房主`],
-    importedEvidence: ['This result rests on events from a file, so it is only as trustworthy as that import.', '此结果依据的事件来自导入的文件，其可信度取决于该文件。'],
+    importedEvidence: [
+      'This result rests on events from a file, so it is only as trustworthy as that import.',
+      '此结果依据的事件来自导入的文件，其可信度取决于该文件。',
+    ],
     copyStatement: ['Copy statement', '复制结论'],
     recordedLater: [
       'This owner was not yet known at that time. The evidence was recorded later.',

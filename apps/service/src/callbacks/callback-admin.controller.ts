@@ -47,7 +47,10 @@ export class CallbackAdminController {
     summary: 'Import past callbacks',
     description: 'Returns one result per input line, after all callbacks have been stored.',
   })
-  async importCallbacks(@Body() { lines, lineNumbers }: ImportCallbacksDto, @CurrentRequester() requester: Requester): Promise<{ readonly results: readonly ImportResult[] }> {
+  async importCallbacks(
+    @Body() { lines, lineNumbers }: ImportCallbacksDto,
+    @CurrentRequester() requester: Requester,
+  ): Promise<{ readonly results: readonly ImportResult[] }> {
     return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, lineNumbers, requester.id)) }
   }
 }

@@ -20,7 +20,11 @@ export type ImportResult =
  */
 export const createCallbackImporter =
   ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string) =>
-  async (lines: readonly string[], lineNumbers?: readonly number[], importedBy = 'room-ledger import'): Promise<readonly ImportResult[]> => {
+  async (
+    lines: readonly string[],
+    lineNumbers?: readonly number[],
+    importedBy = 'room-ledger import',
+  ): Promise<readonly ImportResult[]> => {
     const time = now()
     const parsedLines = lines.map((line) => parseImportLine(line, time))
     const callbacks = parsedLines.flatMap((line, index) => {

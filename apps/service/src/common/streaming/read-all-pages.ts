@@ -10,10 +10,7 @@ type PageReader<Item> = (page: PageRequest) => PageResult<Item>
  * Returns every item of a list for a download. The first page is read at once, because an invalid cursor cannot be reported
  * after the response has begun.
  */
-export const readAllPages = <Item>(
-  readPage: PageReader<Item>,
-  cursor: string | undefined,
-): AsyncGenerator<Item> | Refusal => {
+export const readAllPages = <Item>(readPage: PageReader<Item>, cursor: string | undefined): AsyncGenerator<Item> | Refusal => {
   const firstPage = readPage({ limit: rowsPerRead, cursor })
   return isRefusal(firstPage) ? firstPage : continueReading(firstPage, readPage)
 }
