@@ -127,6 +127,17 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
       expect(result.match(/ passed /g)).toHaveLength(changes.length)
     })
 
+    it("verifies a room's export against the checkpoint from the Integrity page", async () => {
+      const page = await openTab('Integrity')
+      const checkpoint = readFileSync(await download(page.getByRole('button', { name: 'Download checkpoint' })), 'utf8')
+      await page.goto(`${setup.world.url}/audit?room=stage&at=${new Date().toISOString()}`)
+      const file = await download(page.locator('[href*=consistentWith]', { hasText: 'Export with proof' }))
+      await page.getByText('Options').click()
+      await page.getByLabel('Earlier checkpoint').fill(checkpoint)
+      await page.getByLabel('Export to verify').setInputFiles(file)
+      expect(await page.getByRole('alert').textContent()).toMatch(/^Verified.*consistent with the older checkpoint/)
+    })
+
     it("preserves a case's records against an erasure", async () => {
       const { roomId, to: account } = changes[0]
       const page = await openTab('Legal holds')

@@ -195,7 +195,7 @@ describe('later changes to the ledger', () => {
     expect((await get(`/v1/audit/activity?person=${alias}`)).items).toHaveLength(actionCount)
     expect((await world.api('get', '/v1/audit/access-log?format=csv')).text).not.toContain(account)
     await eventually(async () => (await get('/v1/erasures')).items.every(({ status }) => status === 'done'))
-    expect(findFilesContaining(world.directory, account)).toEqual([])
+    await world.restart({}, () => expect(findFilesContaining(world.directory, account)).toEqual([]))
   })
 
   it('removes expired rooms, and says that older records may be missing', async () => {

@@ -209,7 +209,7 @@ describe('the ledger, when a value is uncertain', () => {
   it('marks the owner as unknown in the printable report and the export after a callback is lost', async () => {
     const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
     const unknownPeriod = `unknown between ${at(0)} and ${at(10)}`
-    expect(report.text).toContain(`Life 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
+    expect(report.text).toContain(`Broadcast 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
     expect(report.text.replaceAll(/<.?time>/g, '').split(unknownPeriod).length - 1).toBeGreaterThanOrEqual(3)
     const ndjson = await fetch(`${world.url}/v1/audit/export?roomId=unknown-gap`, { headers: { Authorization: `Bearer ${world.secret}` } })
     expect(JSON.parse((await ndjson.text()).split('\n')[0]!).notes).toEqual([

@@ -1,10 +1,10 @@
 import { Download } from 'lucide-react'
 import { withBasePath } from '../api/client.js'
-import { downloadText } from '../components/download.js'
 import { Button, DownloadLink, EmptyState, QueryResult, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
+import { downloadCheckpoint } from './downloaded-checkpoint.js'
 import { EvidencePageLink } from './evidence.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
 import { RestoreList } from './restores.js'
@@ -17,7 +17,7 @@ export const IntegrityPage = () => {
   const texts = useUiStrings().audit
   const isSigningStopped = useReadiness()?.signingProblem !== undefined
   const check = useIntegrityCheck()
-  const note = check.data && 'last' in check.data && check.data.last.note
+  const checkpoint = check.data && 'last' in check.data && check.data.last
   return (
     <AuditLayout>
       <Section title={texts.integrity}>
@@ -30,14 +30,10 @@ export const IntegrityPage = () => {
             <FileDescription name="key" />
             <DownloadLink label={texts.download.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
           </li>
-          {note && (
+          {checkpoint && (
             <li>
               <FileDescription name="checkpoint" />
-              <Button
-                icon={Download}
-                label={texts.download.checkpoint}
-                onClick={() => downloadText('checkpoint.txt', 'text/plain', note)}
-              />
+              <Button icon={Download} label={texts.download.checkpoint} onClick={() => downloadCheckpoint(checkpoint)} />
             </li>
           )}
           <li>

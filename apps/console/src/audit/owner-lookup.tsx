@@ -15,6 +15,7 @@ import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
 import { TimeOrRange } from '../room/shared.js'
+import { useConsistencyParam } from './downloaded-checkpoint.js'
 import { EvidencePageLink } from './evidence.js'
 
 interface OwnerQuery {
@@ -132,6 +133,7 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
   const texts = useUiStrings().audit
   const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
+  const consistencyParam = useConsistencyParam()
   return (
     <p className="row">
       <a
@@ -145,7 +147,7 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
       </a>
       <DownloadLink
         label={texts.exportWithProof}
-        href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)}
+        href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId, ...consistencyParam })}`)}
         fileName={`${roomId}.ndjson`}
       />
       <EvidencePageLink search={{ roomId }} />

@@ -51,7 +51,7 @@ export const auditListTexts = {
     ],
     download: ['Download evidence', '下载证据包'],
     preparing: ['Preparing the file', '正在生成文件'],
-    open: ['Prepare for an auditor', '提供给审计方'],
+    open: ['Prepare evidence', '生成证据包'],
     fingerprint: ['Key fingerprint', '公钥指纹'],
     fingerprintHint: [
       'Give this to the auditor separately, for example by phone. A key inside the file proves nothing by itself.',

@@ -2503,6 +2503,8 @@ export interface components {
       optPlatform?: string
       /** @description The IP address of the sender, or `import` if the callback was backfilled. */
       receivedFrom: string
+      /** @description The ID of the credential that imported the callback, or `room-ledger import`. Older events may not have it. */
+      importedBy?: string
       /**
        * Format: date-time
        * @description The original time of receipt. Set if the callback waited in the inbox, was replayed from quarantine, or was imported with this time.
@@ -2713,9 +2715,9 @@ export interface components {
       /** @description The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
       withoutOnAir: number
       /** @description The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost. */
-      stillOpen?: number
+      stillOpen: number
       /** @description The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
-      withOnAirWarnings?: number
+      withOnAirWarnings: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
@@ -6579,7 +6581,9 @@ export interface operations {
            *           "uncertain": 1,
            *           "withIdleTime": 1,
            *           "onAirSeconds": 1,
-           *           "withoutOnAir": 1
+           *           "withoutOnAir": 1,
+           *           "stillOpen": 1,
+           *           "withOnAirWarnings": 1
            *         }
            *       ],
            *       "nextCursor": null

@@ -34,7 +34,7 @@ export class ExportActivityHandler implements IQueryHandler<ExportActivityQuery>
 
   async execute({ options }: ExportActivityQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const { bom, ids, cursor, count: _count, limit: _limit, ...filter } = options
-    const rows = validateTimeRange(filter) ?? readAllPages((page) => this.roomIndex.listActivity({ ...filter, ...page }), cursor)
+    const rows = validateTimeRange(filter) ?? readAllPages((page) => this.roomIndex.listActivity({ ...filter, ...page }), { cursor })
     return isRefusal(rows) ? rows : writeCsvTable(columns, rows, { bom, ids })
   }
 }

@@ -51,7 +51,7 @@ export class ExportOwnerChangesHandler implements IQueryHandler<ExportOwnerChang
 
   async execute({ options }: ExportOwnerChangesQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const { bom, ids, cursor, count: _count, limit: _limit, ...filter } = options
-    const rows = validateTimeRange(filter) ?? readAllPages((page) => this.roomIndex.listOwnerChanges({ ...filter, ...page }), cursor)
+    const rows = validateTimeRange(filter) ?? readAllPages((page) => this.roomIndex.listOwnerChanges({ ...filter, ...page }), { cursor })
     return isRefusal(rows) ? rows : writeCsvTable(columns, rows, { bom, ids })
   }
 }
