@@ -57,6 +57,14 @@ const createScoredRoomCallback = ({ run, rooms, startedAt }: CallbackSeries, n: 
   return createCallback(age === 0 ? 'create' : change, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, ownerChanges })
 }
 
+/** Rooms that are never destroyed, and in which every third fact is an owner change. */
+const createRotatingOwnerCallback = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
+  const slot = n % rooms
+  const age = Math.floor(n / rooms)
+  const action = age === 0 ? 'create' : (['changeOwner', 'rename', 'score'] as const)[age % 3]!
+  return createCallback(action, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, ownerChanges: Math.floor(age / 3) })
+}
+
 /** Rooms that were created before the ledger existed, so that it sees only their owner changes. */
 const createOwnerChangeCallback = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
@@ -99,6 +107,7 @@ const shapes = {
   broadcasts: createBroadcastCallback,
   reused: createReusedRoomCallback,
   endless: createEndlessRoomCallback,
+  rotatingOwners: createRotatingOwnerCallback,
   scored: createScoredRoomCallback,
   /** Shuffles each block of 1,000 callbacks. Every index occurs once because 617 and 1,000 are coprime. */
   shuffled: (series: CallbackSeries, n: number) => createEndlessRoomCallback(series, n - (n % 1000) + (((n % 1000) * 617) % 1000)),
