@@ -27,10 +27,10 @@ export const runOnEmbeddedEngine = async ({
       if (unseen?.has(event.id) || !compiled.types.has(event.type)) {
         continue
       }
-      for (const { cause, stream, type, data } of compiled.run([event])) {
+      for (const { cause, stream, type, body } of compiled.run([event])) {
         const { $correlationId } = cause.metadata
         const metadata = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
-        emitted[stream]?.push({ type, data: JSON.parse(data) as EmittedEntry['data'], metadata })
+        emitted[stream]?.push({ type, data: JSON.parse(JSON.stringify(body)) as EmittedEntry['data'], metadata })
       }
     }
     return createOutput(false)

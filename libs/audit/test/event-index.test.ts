@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { LedgerAlteredError, writeCsv } from '../src/export/index.js'
 import { createMemoryEventIndex } from './support/memory-event-index.js'
 import { createTestDirectory, expectCaughtUp, openTestStore, startAuditLog, streams } from './support/ledger.js'
+import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
 const toTime = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString()
 const listIds = (events) => Array.fromAsync(events, ({ id }) => id)
@@ -49,6 +50,7 @@ describe('the event index', () => {
         expect(await listIds(index.readEvents(queries, { after }))).toEqual(await listIds(expected))
       }),
       {
+        numRuns: scaleCaseCount(60),
         examples: [
           [[{ account: 'account-1' }, { to: toTime(1) }], -1n],
           [[{ from: toTime(900) }], -1n],

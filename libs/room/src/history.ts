@@ -132,7 +132,7 @@ export const readHistory = (
         }
       }
       valuesByLife.set(life, currentValues)
-      return { ...entry, occurredAt: at, life, changes, omitted, late: isLate, afterDestroy }
+      return Object.assign(entry, { occurredAt: at, life, changes, omitted, late: isLate, afterDestroy })
     })
     .filter(({ occurredAt }) => asOf.at === undefined || occurredAt <= asOf.at)
     .toSorted((a, b) => a.revision - b.revision)

@@ -26,6 +26,11 @@ export interface ReadStreamOptions {
   readonly from?: number
   /** The maximum number of events. Default: no limit. */
   readonly limit?: number
+  /**
+   * A hint for a short forward read: the caller needs only these revisions, which must lie within `from` and `limit`. The store may skip
+   * the other events.
+   */
+  readonly neededRevisions?: readonly number[] | undefined
 }
 
 export interface ReadAllOptions {

@@ -90,11 +90,8 @@ const buildPage = async (
   return { items, continuous: gaps.length === 0, gaps, ...(notes.length > 0 && { notes }), nextCursor }
 }
 
-const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...item }: OwnerTrailItem): OwnersItem => ({
-  ...item,
-  ...operations.getAttribution(item.operationId),
-  position: encodeRoomPosition(roomId, revision),
-})
+const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...item }: OwnerTrailItem): OwnersItem =>
+  Object.assign(item, operations.getAttribution(item.operationId), { position: encodeRoomPosition(roomId, revision) })
 
 /**
  * Where a page of the owner trail starts. Reading begins at the timeline segment with the index `segment`, and skips the first `skipCount`

@@ -13,6 +13,7 @@ import {
   type RecordedFact,
 } from '#room'
 import type { RoomTimeline } from './timeline/room-timeline.js'
+import { getOrBuildOwnerships } from './timeline/segment-ownerships.js'
 
 /** Returns the owner trail entry of each fact. */
 export type TrailEntrySource = (facts: readonly RecordedFact[]) => Promise<readonly OwnerTrailEntry[]>
@@ -84,15 +85,11 @@ const readSegmentOwnerships = async (
   // The cached items are valid for this query only if there is no `at` time, or if the whole segment precedes that time.
   const nextStart = segments[index + 1]?.snapshot.start
   const isCacheable = at === undefined || (nextStart !== undefined && nextStart <= at)
-  let ownerships = isCacheable ? reader.ownerships.get(segment) : undefined
-  if (!ownerships) {
-    const { facts } = await reader.readSegment(roomId, segment)
-    const entries = await readEntries(facts)
+  const build = async (): Promise<readonly OwnerTrailItem[]> => {
+    const entries = await readEntries(await reader.readOwnerFacts(roomId, segment))
     await yieldIfBusy()
-    ownerships = buildOwnershipPeriods(segment.snapshot, entries, at)
-    if (isCacheable) {
-      reader.ownerships.set(segment, ownerships)
-    }
+    return buildOwnershipPeriods(segment.snapshot, entries, at)
   }
+  const ownerships = await (isCacheable ? getOrBuildOwnerships(segment, build) : build())
   return updateOwnershipsFromLaterSegments(segments, index, ownerships, at)
 }

@@ -39,7 +39,10 @@ describe('the cost of a query after a new fact', () => {
       count += segment.revisions.length
       return timeline.reader.readSegment(id, segment)
     }
-    await query({ ...timeline, reader: Object.assign(Object.create(null), { readSegment, ownerships: new Map() }) })
+    const readOwnerFacts = async (id, segment) => (await readSegment(id, segment)).facts
+    // Copies of the segments have no cached ownerships.
+    const segments = timeline.segments.map((segment) => ({ ...segment }))
+    await query({ ...timeline, segments, reader: { readSegment, readOwnerFacts } })
     return count
   }
 
@@ -61,6 +64,16 @@ describe('the cost of a query after a new fact', () => {
 })
 
 describe('the timeline cache', () => {
+  it('reads only the facts about owners for an owner trail, and only once', async () => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(500)
+    await timelines.query(roomId, async () => undefined)
+    stream.readCount = 0
+    const readTrail = async () => JSON.stringify(await timelines.query(roomId, (timeline) => readOwnerPage(timeline, {}, projections)))
+    expect(await readTrail()).toBe(await readTrail())
+    expect(stream.readCount).toBe(2)
+  })
+
   it('does not block the event loop while it builds the timeline of a room with a long history', async () => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = createBusyLife(2_000)

@@ -10,8 +10,11 @@ export const createTimelineFixture = (factsPerSegment?: number) => {
   const stream = { events: [] as readonly RoomEvent[], invalidate: () => store.invalidation.invalidate([`room-${roomId}`]), readCount: 0 }
   const store = {
     invalidation: new CacheInvalidation(),
-    async *readStream(name: string, { from = 0, limit = Infinity }: ReadStreamOptions = {}) {
+    async *readStream(name: string, { from = 0, limit = Infinity, neededRevisions }: ReadStreamOptions = {}) {
       for (const event of stream.events.filter(({ revision }) => revision >= from).slice(0, limit)) {
+        if (neededRevisions?.includes(event.revision) === false) {
+ continue
+}
         stream.readCount += 1
         yield { ...event, stream: name, position: BigInt(event.revision) }
       }

@@ -122,7 +122,8 @@ export const updateOwnershipsFromLaterSegments = (
       return item
     }
     const late = item.late || (item.link !== 'inferred' && lowestLaterRevision < item.revision)
-    return { ...item, ...(item === ownerships.at(-1) && findOwnershipEnd(segments, index)), late }
+    const end = item === ownerships.at(-1) ? findOwnershipEnd(segments, index) : undefined
+    return end || late !== item.late ? { ...item, ...end, late } : item
   })
 }
 

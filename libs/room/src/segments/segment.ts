@@ -53,6 +53,8 @@ export interface TimelineSegment {
   readonly snapshot: SegmentSnapshot
   /** The stream revisions of the segment's events, in ascending order. */
   readonly revisions: readonly number[]
+  /** The revisions of the facts that the segment's ownership periods depend on, in ascending order. */
+  readonly ownerRevisions: readonly number[]
   /** The distinct types of the segment's events. */
   readonly types: readonly string[]
   /** The earliest and latest recording times of the segment's events. */
@@ -120,6 +122,7 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
   return {
     snapshot,
     revisions: events.map(({ revision }) => revision).toSorted((a, b) => a - b),
+    ownerRevisions: ownerships.length > 0 ? findOwnerRevisions(placed) : [],
     types: [...new Set(events.map(({ type }) => type))],
     firstRecordedAt: recordingTimes[0] ?? '',
     lastRecordedAt: recordingTimes.at(-1) ?? '',
@@ -134,6 +137,19 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
     firstRecordedOwnerChanges: findFirstRecordedOwnerChanges(continuedLife, ownerships),
   }
 }
+
+const typesWithoutOwner: ReadonlySet<string> = new Set(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
+
+/** A fact that names no owner matters only at the edge of a broadcast, where it can be the bound of an unreported start or end. */
+const findOwnerRevisions = (placed: readonly TimelineFact[]): readonly number[] =>
+  placed
+    .filter(({ fact, beginsLife, afterDestroy }, index) => {
+      const nextType = placed[index + 1]?.fact.type
+      const mayPrecedeEnd = nextType !== undefined && nextType !== 'OwnerChanged' && !typesWithoutOwner.has(nextType)
+      return !typesWithoutOwner.has(fact.type) || beginsLife || afterDestroy || mayPrecedeEnd
+    })
+    .map(({ fact }) => fact.revision)
+    .toSorted((a, b) => a - b)
 
 const findLowestRevisions = (placed: readonly TimelineFact[]): LowestRevisions => {
   let ofAnyFact = Infinity

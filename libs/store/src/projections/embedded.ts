@@ -1,6 +1,6 @@
 import { v5 } from 'uuid'
 import type { EventLog, Json, JsonObject, RecordedEvent } from '#store'
-import { compileProjection, ProjectionFault, type CompiledProjection, type CapturedEmitCall } from './compile.js'
+import { compileProjection, type CompiledProjection, type CapturedEmitCall } from './compile.js'
 import type { ProjectionDefinition } from './definitions.js'
 import type { EmittedEvent, Projections, SourceEvent } from './projections.js'
 
@@ -50,7 +50,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       project: (events) => {
         const handledEvents = events.filter(({ type, foreign }) => foreign === undefined && types.has(type))
         processedCounts.set(definition.name, (processedCounts.get(definition.name) ?? 0) + handledEvents.length)
-        return runWithRetries(run, handledEvents)
+        return run(handledEvents)
       },
     }
   }
@@ -80,7 +80,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       const ordered = direction === 'forwards' ? entries.slice(from ?? 0) : entries.slice(0, (from ?? Infinity) + 1).toReversed()
       yield* ordered.slice(0, limit)
     },
-    readEmittedFor: async (stream, events) => (findProjection(stream)?.project(events) ?? []).map(({ data }) => JSON.parse(data) as Json),
+    readEmittedFor: async (stream, events) => (findProjection(stream)?.project(events) ?? []).map(({ body }) => body as Json),
     areRunning: async () => true,
     status: async () => {
       const head = await store.head()
@@ -103,19 +103,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
 
 const toCamelCase = (name: string): string => name.replace(/-./g, ([, letter]) => letter!.toUpperCase())
 
-/** Retries a run that timed out because the machine was busy or suspended. */
-const runWithRetries = (run: CompiledProjection['run'], events: readonly SourceEvent[], retriesLeft = 3): readonly CapturedEmitCall[] => {
-  try {
-    return run(events)
-  } catch (error) {
-    if (error instanceof ProjectionFault || retriesLeft === 0) {
-      throw error
-    }
-    return runWithRetries(run, events, retriesLeft - 1)
-  }
-}
-
-const toEntry = ({ cause, stream, type, data }: CapturedEmitCall, revision: number): EmittedEvent => {
+const toEntry = ({ cause, stream, type, body }: CapturedEmitCall, revision: number): EmittedEvent => {
   const { $correlationId } = cause.metadata as JsonObject
   const metadata: JsonObject = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
   return {
@@ -126,7 +114,7 @@ const toEntry = ({ cause, stream, type, data }: CapturedEmitCall, revision: numb
       return v5(`${revision}@${stream}`, idNamespace)
     },
     type,
-    data: JSON.parse(data) as Json,
+    data: JSON.parse(JSON.stringify(body)) as Json,
     metadata,
   }
 }

@@ -29,6 +29,8 @@ export interface SqliteLogReader {
   /** Returns the position of the last event, or -1 if the log is empty. */
   readonly head: () => number
   readonly streamPage: (stream: string, direction: 'forwards' | 'backwards', from: number, limit: number) => StreamPage
+  /** Returns the stream's events at the given revisions, in ascending order. */
+  readonly revisionsPage: (stream: string, revisions: readonly number[]) => StreamPage
   /** Returns the revision of the stream's last event, or -1 if the stream is empty. */
   readonly revisionOf: (stream: string) => number
   readonly hasEvent: (stream: string, id: string) => boolean
@@ -42,6 +44,7 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
   const selectHead = db.prepare('SELECT max(position) AS head FROM events')
   const selectForward = prepareEventQuery(db, 'stream = ? AND revision >= ?', 'revision')
   const selectBackward = prepareEventQuery(db, 'stream = ? AND revision <= ?', 'revision DESC')
+  const selectRevisions = prepareEventQuery(db, 'stream = ? AND revision IN (SELECT value FROM json_each(?))', 'revision')
   const selectLastRevision = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
   const selectById = db.prepare('SELECT 1 FROM events WHERE stream = ? AND id = ?')
   const getLogQuery = createLogQueryCache(db)
@@ -59,6 +62,7 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
         return !isForward || revision === from || hasRevisionGapBefore(db, position)
       })
     },
+    revisionsPage: (stream, revisions) => readPage(selectRevisions.iterate(stream, JSON.stringify(revisions), maxRowsPerPage), () => true),
     revisionOf: (stream) => Number(selectLastRevision.get(stream)?.['revision'] ?? -1),
     hasEvent: (stream, id) => selectById.get(stream, id) !== undefined,
     lastEvent: (prefixes) => {
@@ -201,6 +205,7 @@ export const wrapReaderWithErrorHandling = (
     hasEvent: guard((reader, stream: string, id: string) => reader.hasEvent(stream, id)),
     lastEvent: guard((reader, prefixes: readonly string[]) => reader.lastEvent(prefixes)),
     streamPage: guard((reader, ...args: Parameters<SqliteLogReader['streamPage']>) => reader.streamPage(...args)),
+    revisionsPage: guard((reader, stream: string, revisions: readonly number[]) => reader.revisionsPage(stream, revisions)),
     logPage: guard((reader, ...args: Parameters<SqliteLogReader['logPage']>) => reader.logPage(...args)),
   }
 }

@@ -39,12 +39,12 @@ export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSi
 })
 
 async function* readStreamPages(reader: SqliteLogReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
-  const { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER } = options
+  const { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER, neededRevisions } = options
   const step = direction === 'forwards' ? 1 : -1
   let nextRevision = from ?? (step > 0 ? 0 : Number.MAX_SAFE_INTEGER)
   let remaining = limit
   while (remaining > 0) {
-    const { events, more } = reader.streamPage(stream, direction, nextRevision, remaining)
+    const { events, more } = neededRevisions ? reader.revisionsPage(stream, neededRevisions.filter((revision) => revision >= nextRevision)) : reader.streamPage(stream, direction, nextRevision, remaining)
     yield* events
     if (!more) {
       return

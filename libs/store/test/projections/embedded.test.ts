@@ -97,14 +97,4 @@ describe('the embedded projection engine', () => {
       { name: 'room-count', status: 'Running', position: head, head, caughtUp: true, version: 3 },
     ])
   })
-
-  it('retries a projection that timed out only because it was waiting for the CPU', async () => {
-    // This blocks the thread without using CPU time.
-    const sleepSource = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
-    await appendEvents(1)
-    const projections = createEmbeddedProjections(store, [
-      defineCountingProjection(`if (!globalThis.slept) { globalThis.slept = true; ${sleepSource} }`),
-    ])
-    expect(await readRevisions(projections)).toEqual([0])
-  })
 })

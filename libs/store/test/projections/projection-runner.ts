@@ -32,8 +32,8 @@ export const createProjectionRunner = (source: string, name = 'p') => {
     emitted,
     feed: (...events: readonly ProjectionInputEvent[]): void => {
       const handledEvents = events.map(numberEvent).filter((event) => types.has(event.type))
-      for (const { stream, type, data } of run(handledEvents)) {
-        emitted.push({ stream, type, data: JSON.parse(data) as Json })
+      for (const { stream, type, body } of run(handledEvents)) {
+        emitted.push({ stream, type, data: JSON.parse(JSON.stringify(body)) as Json })
       }
     },
     restart: (): void => void ({ run, types } = compile()),

@@ -9,7 +9,7 @@ import {
   sortAndDeduplicate,
   toInMemoryFact,
   toRoomStreamName,
-  type OwnerTrailItem,
+  type RecordedFact,
   type RoomEvent,
   type SegmentEvents,
   type TimelineSegment,
@@ -21,9 +21,8 @@ const eventsPerRead = 100
 /** The maximum number of unneeded events to read between two needed events. Beyond this, a separate read is cheaper. */
 const maxSkippedEvents = 50
 
-/** The cache limits for events and for ownership periods. Each cached item takes up to a kilobyte. */
+/** Each cached event takes up to a kilobyte. */
 const maxCachedEvents = 3_000
-const maxCachedOwnerships = 8_000
 
 /** Thrown when the stream no longer has an event that a segment refers to, because the stream was rewritten, truncated, or deleted. */
 export class OutdatedSegmentError extends StoreUnavailableError {
@@ -36,12 +35,6 @@ export class SegmentReader {
   readonly #events = new LRUCache<TimelineSegment, SegmentEvents>({
     maxSize: maxCachedEvents,
     sizeCalculation: ({ facts, calls }) => 1 + facts.length + calls.length,
-  })
-
-  /** Caches the ownership periods of recently used segments. Otherwise, each owner trail item could require reading a whole segment. */
-  readonly ownerships = new LRUCache<TimelineSegment, readonly OwnerTrailItem[]>({
-    maxSize: maxCachedOwnerships,
-    sizeCalculation: (items) => 1 + items.length,
   })
 
   constructor(store: Pick<EventLog, 'readStream'>) {
@@ -59,6 +52,20 @@ export class SegmentReader {
     return events
   }
 
+  /**
+   * Reads only the facts that the segment's ownership periods depend on.
+   * @throws OutdatedSegmentError
+   */
+  async readOwnerFacts(roomId: string, segment: TimelineSegment): Promise<readonly RecordedFact[]> {
+    const { ownerRevisions } = segment
+    const cachedFacts = this.#events.get(segment)?.facts
+    if (cachedFacts) {
+      const neededRevisions = new Set(ownerRevisions)
+      return cachedFacts.filter(({ revision }) => neededRevisions.has(revision))
+    }
+    return (await this.readRevisions(roomId, ownerRevisions)).filter(isFact)
+  }
+
   /** Removes the `previous` segment from the cache, and caches the events of the segment that replaces it. */
   replaceCachedEvents(previous: TimelineSegment, segment: TimelineSegment, events: SegmentEvents): void {
     this.#events.delete(previous)
@@ -74,7 +81,7 @@ export class SegmentReader {
     const wantedRevisions = new Set(revisions)
     const events: RoomEvent[] = []
     for (const run of groupByNearbyRevision(revisions, (revision) => revision)) {
-      for await (const batch of this.readRange(roomId, run[0]!, run.at(-1)!)) {
+      for await (const batch of this.readRange(roomId, run[0]!, run.at(-1)!, run)) {
         events.push(...batch.filter(({ revision }) => wantedRevisions.has(revision)))
       }
     }
@@ -84,8 +91,11 @@ export class SegmentReader {
     return events
   }
 
-  /** Yields the facts, requests, and outcomes from revision `first` to revision `last`, in small batches. */
-  async *readRange(roomId: string, first: number, last: number): AsyncGenerator<readonly RoomEvent[]> {
+  /**
+   * Yields the facts, requests, and outcomes from revision `first` to revision `last`, in small batches.
+   * @param neededRevisions One group from `groupByNearbyRevision`. If given, the other events may be omitted.
+   */
+  async *readRange(roomId: string, first: number, last: number, neededRevisions?: readonly number[]): AsyncGenerator<readonly RoomEvent[]> {
     // Two copies of an event that is dated by its receipt have different times, so they could end up in different segments.
     const receiptDatedIds = new Set<string>()
     const isFirstCopy = ({ id, metadata }: RoomEvent): boolean => {
@@ -98,7 +108,9 @@ export class SegmentReader {
     for (let from = first; from <= last;) {
       await yieldIfBusy()
       const limit = Math.min(eventsPerRead, last - from + 1)
-      const stored = await Array.fromAsync(this.#store.readStream(toRoomStreamName(roomId), { from, limit }))
+      const neededInBatch = neededRevisions?.filter((revision) => revision >= from && revision < from + limit)
+      const options = { from, limit, neededRevisions: neededInBatch?.length === limit ? undefined : neededInBatch }
+      const stored = await Array.fromAsync(this.#store.readStream(toRoomStreamName(roomId), options))
       if (stored.length === 0) {
         return
       }

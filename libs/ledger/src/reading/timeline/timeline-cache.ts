@@ -13,6 +13,7 @@ import { OperationIndex } from './operation-index.js'
 import type { RoomTimeline } from './room-timeline.js'
 import { defaultFactsPerSegment, addEventsToSegments } from './segment-builder.js'
 import { OutdatedSegmentError, SegmentReader } from './segment-reader.js'
+import { bytesPerOwnership } from './segment-ownerships.js'
 
 export interface TimelineCacheOptions {
   readonly store: EventStore
@@ -25,7 +26,7 @@ export interface TimelineCacheOptions {
 }
 
 /** Limits the approximate size of all cached timelines, in bytes. It is enough for about half a million facts. */
-const maxCachedBytes = 24 * 1024 * 1024
+const maxCachedBytes = 48 * 1024 * 1024
 const bytesPerOperation = 400
 
 /** The maximum number of times to run a query. A query is retried if events are rewritten while it runs. */
@@ -130,7 +131,8 @@ const estimateTimelineBytes = ({ segments, operations, room }: RoomTimeline): nu
   return Math.ceil(Math.min(bytes, maxCachedBytes / 4))
 }
 
-const estimateSegmentBytes = ({ snapshot, revisions, uncertainPeriods, ownerCaveats }: TimelineSegment): number => {
+const estimateSegmentBytes = ({ snapshot, revisions, ownerRevisions, uncertainPeriods, ownerCaveats }: TimelineSegment): number => {
   const jsonBytes = JSON.stringify([snapshot.life, uncertainPeriods, ownerCaveats]).length
-  return 1_000 + jsonBytes + 500 * snapshot.earlierFacts.length + 80 * snapshot.values.size + 8 * revisions.length
+  const ownerBytes = (8 + bytesPerOwnership) * ownerRevisions.length
+  return 1_000 + jsonBytes + ownerBytes + 500 * snapshot.earlierFacts.length + 80 * snapshot.values.size + 8 * revisions.length
 }
