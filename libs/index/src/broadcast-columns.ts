@@ -64,6 +64,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
   selectChanges.setReturnArrays(true)
   let lastChange = 0
   let size = 0
+  let renumberings = 0
 
   const intern = (text: string | null): number => {
     const existingId = stringIds.get(text)
@@ -99,6 +100,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     if (columns.life[broadcast] !== 0) {
       calendar.remove(broadcast, columns.latest[broadcast]!)
     }
+    const [previousRoom, previousLife] = [columns.room[broadcast], columns.life[broadcast]]
     for (let index = 0; index < storedColumnNames.length; index += 1) {
       const name = storedColumnNames[index]!
       const value = values[index]
@@ -106,6 +108,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     }
     if (columns.life[broadcast] !== 0) {
       calendar.add(broadcast, columns.earliest[broadcast]!, columns.latest[broadcast]!)
+    }
+    if (previousLife !== 0 && (columns.life[broadcast] !== previousLife || columns.room[broadcast] !== previousRoom)) {
+      renumberings += 1
     }
     columns.isShared[broadcast] = Number(ownersJson !== null)
     columns.hasOnAir[broadcast] = Number(onAirJson !== null)
@@ -134,6 +139,8 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     ownersOf: (broadcast: number): readonly AccountPeriod[] | undefined => owners.get(broadcast),
     /** Returns the periods in which accounts are known to have been on air during a broadcast. */
     onAirOf: (broadcast: number): readonly AccountPeriod[] => onAir.get(broadcast) ?? [],
+    /** Returns how often a loaded broadcast has lost its number, because it was deleted or reindexed. */
+    countRenumberings: (): number => renumberings,
     /** Loads the next batch of changed rows. Returns true if there may be more. */
     loadNextBatch: (): boolean => {
       const rows = selectChanges.all(lastChange, loadBatchSize) as unknown as readonly (readonly unknown[])[]

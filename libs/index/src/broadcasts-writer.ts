@@ -8,6 +8,7 @@ import {
   getKnownOwnerPeriods,
   findLongestServingOwner,
   affectsBroadcasts,
+  getTimeRangeOfLife,
   type RoomState,
   type StoredBroadcast,
 } from '#room'
@@ -20,8 +21,10 @@ import type { RoomChange } from './room-change.js'
  * `broadcast_figures`, so that a reader can load only the rows that have changed since its last read.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
+  // A new broadcast reuses the number of a deleted one. Otherwise, the reader's arrays would grow whenever retention rewrites a room.
   const upsertView = db.prepare(
-    'INSERT INTO broadcasts VALUES (NULL, ?, ?, ?) ON CONFLICT DO UPDATE SET view = excluded.view WHERE view != excluded.view',
+    `INSERT INTO broadcasts VALUES ((SELECT min(broadcast) FROM broadcast_figures WHERE life = 0), ?, ?, ?, ?)
+     ON CONFLICT (room_id, life) DO UPDATE SET end_ms = excluded.end_ms, view = excluded.view WHERE view != excluded.view`,
   )
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures
@@ -31,9 +34,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
   )
   const deleteBroadcasts = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ?')
-  const selectEndingAfter = db.prepare(
-    'SELECT view FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND (latest_ms IS NULL OR latest_ms > ?)',
-  )
+  const selectEndingAfter = db.prepare('SELECT view FROM broadcasts WHERE room_id = ? AND end_ms > ? ORDER BY end_ms, life')
   const selectRecordedBetween = db.prepare(
     'SELECT id FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND recorded_ms >= ? AND recorded_ms < ?',
   )
@@ -69,7 +70,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const write = (stored: StoredBroadcast): void => {
     const broadcast = addOnAirPeriods(stored)
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
-    if (upsertView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) {
+    const latestEnd = parseTime(endedAt ?? endedWithin?.by)
+    if (upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast)).changes === 0) {
       return
     }
     const from = Date.parse(startedAt ?? startedWithin!.by)
@@ -85,7 +87,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       from,
       to,
       earliest: startedAt === null ? parseTime(startedWithin!.after) : from,
-      latest: parseTime(endedAt ?? endedWithin?.by),
+      latest: latestEnd,
       seconds,
       cause,
       leader: findLongestServingOwner(periods),
@@ -121,11 +123,17 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
         updateRecordedAt.run(correctedMs, id!)
       }
     },
-    /** Recomputes the on-air periods of the room's broadcasts, skipping those that ended before `since` (Unix milliseconds). */
-    updateOnAir: (roomId: string, since: number): void => {
-      for (const row of selectEndingAfter.all(roomId, since)) {
-        write(parseViewColumn<StoredBroadcast>(row))
+    /** Recomputes the on-air periods of the room's broadcasts that touch the range from `since` to `until` (Unix milliseconds). */
+    updateOnAir: (roomId: string, since = 0, until = Infinity): void => {
+      const affected: StoredBroadcast[] = []
+      for (const row of selectEndingAfter.iterate(roomId, since)) {
+        const broadcast = parseViewColumn<StoredBroadcast>(row)
+        if ((parseTime(getTimeRangeOfLife(broadcast).from) ?? 0) > until) {
+          break
+        }
+        affected.push(broadcast)
       }
+      affected.forEach(write)
     },
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
       if (previous && !mayChangeBroadcasts(previous, state)) {

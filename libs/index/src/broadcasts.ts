@@ -110,6 +110,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   return {
     listBroadcasts,
     /** Loads one batch of changes into memory. Lists and totals also do this on demand. Returns true if there may be more. */
+    countRenumberings: figures.countRenumberings,
     loadBroadcasts: figures.loadNextBatch,
     /** Returns the start of the earliest broadcast in Unix milliseconds, or undefined if there are no broadcasts. */
     firstBroadcastStart: (): number | undefined => {

@@ -213,8 +213,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     builder.evict(stream)
   }
   const removeStreams = (streams: readonly string[]): void => {
-    onAirWriter.remove(streams)
+    // Remove the rooms first, so that their broadcasts are not recomputed without the on-air events.
     remove(streams.filter(isRoomStream))
+    onAirWriter.remove(streams)
   }
   const watcher = createStreamWatcher(db, {
     store,

@@ -16,7 +16,7 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
   const eventTable = broadcasts.onAirEvents
 
   /** Returns the errors instead of throwing them, so that an event that cannot be indexed does not hold up the others. */
-  const insert = (roomId: string, events: readonly RecordedEvent[], updateFromMs = Infinity): readonly RoomIndexingError[] => {
+  const insert = (roomId: string, events: readonly RecordedEvent[], isWholeStream = false): readonly RoomIndexingError[] => {
     const errors: RoomIndexingError[] = []
     const attempt = (event: RecordedEvent, step: () => void): void => {
       try {
@@ -28,16 +28,18 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
         errors.push(new RoomIndexingError(event, error))
       }
     }
-    let earliest = updateFromMs
+    let [earliest, latest] = isWholeStream ? [0, Infinity] : [Infinity, 0]
     for (const event of events) {
       attempt(event, () => {
         // This throws if a newer release wrote the event.
         toRoomEvent(event)
-        earliest = Math.min(earliest, Date.parse(eventTable.insert(event).metadata.occurredAt))
+        const time = Date.parse(eventTable.insert(event).metadata.occurredAt)
+        earliest = Math.min(earliest, time)
+        latest = Math.max(latest, time)
       })
     }
     if (earliest < Infinity) {
-      attempt(events.at(-1)!, () => broadcasts.updateOnAir(roomId, earliest))
+      attempt(events.at(-1)!, () => broadcasts.updateOnAir(roomId, earliest, latest))
     }
     return errors
   }
@@ -46,7 +48,7 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
     inTransaction(db, () => {
       for (const roomId of streams.filter(isOnAirStream).map(parseOnAirStreamName)) {
         eventTable.remove(roomId)
-        broadcasts.updateOnAir(roomId, 0)
+        broadcasts.updateOnAir(roomId)
       }
     })
   }
@@ -70,7 +72,14 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
      * @throws RoomIndexingError if an event cannot be indexed. The other events are still written.
      */
     reload: async (stream: string, end: bigint): Promise<boolean> => {
-      const events = (await Array.fromAsync(store.readStream(stream))).filter((event) => isOnAirEvent(event) && event.position <= end)
+      const events: RecordedEvent[] = []
+      for await (const event of store.readStream(stream)) {
+        if (isOnAirEvent(event) && event.position <= end) {
+          // The stored callback is most of an event's size, and the index does not need it.
+          const { callback: _callback, ...metadata } = event.metadata
+          events.push({ ...event, metadata })
+        }
+      }
       if (events.length === 0) {
         remove([stream])
         return false
@@ -79,7 +88,7 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
       let errors: readonly RoomIndexingError[] = []
       inTransaction(db, () => {
         eventTable.remove(roomId)
-        errors = insert(roomId, events, 0)
+        errors = insert(roomId, events, true)
       })
       if (errors[0]) {
         throw errors[0]

@@ -44,6 +44,13 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       return undefined
     }
   }
+  /** Repeats a calculation if rooms were reindexed between its steps, because that renumbers their broadcasts. */
+  const calculate = async <Result>(start: () => Generator<void, Result>): Promise<Result> => {
+    const countRenumberings = query('countRenumberings')
+    const countAtStart = countRenumberings()
+    const result = await runInSteps(start())
+    return countRenumberings() === countAtStart ? result : calculate(start)
+  }
   const repairing = new Set<string>()
   const repairRoom = (roomId: string): void => {
     if (repairing.has(roomId)) {
@@ -102,9 +109,9 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
         await yieldIfBusy()
       }
     },
-    sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => runInSteps(query('sumBroadcasts')(...args)),
+    sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => calculate(() => query('sumBroadcasts')(...args)),
     calculateBroadcastSeries: async (...args: Parameters<IndexQueries['calculateBroadcastSeries']>) =>
-      runInSteps(query('calculateBroadcastSeries')(...args)),
+      calculate(() => query('calculateBroadcastSeries')(...args)),
     /** Recomputes all rows of a room from its events, in the background. */
     repairRoom,
     /**

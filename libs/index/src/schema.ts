@@ -51,6 +51,7 @@ const tables = `
     account TEXT NOT NULL, since TEXT NOT NULL, room_id TEXT NOT NULL, event_id TEXT NOT NULL, view TEXT NOT NULL,
     PRIMARY KEY (account, since, room_id, event_id)
   ) STRICT, WITHOUT ROWID;
+  CREATE INDEX ownerships_of_room ON ownerships (room_id);
 
   CREATE TABLE owner_changes (
     room_id TEXT NOT NULL, at TEXT NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, from_account TEXT, to_account TEXT NOT NULL,
@@ -74,12 +75,14 @@ const tables = `
     DELETE FROM people WHERE person = old.person;
   END;
 
-  CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
+  CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, end_ms REAL, view TEXT, UNIQUE (room_id, life)) STRICT;
+  CREATE INDEX broadcasts_of_room_by_end ON broadcasts (room_id, end_ms, life);
   CREATE TABLE broadcast_figures (
     change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, on_air TEXT, room_id TEXT, life INTEGER,
     from_ms, to_ms, earliest_ms, latest_ms, seconds, cause TEXT, leader TEXT,
     viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
   );
+  CREATE INDEX deleted_broadcasts ON broadcast_figures (broadcast) WHERE life = 0;
   CREATE TABLE on_air_events (
     room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
   ) STRICT, WITHOUT ROWID;
@@ -115,6 +118,7 @@ const tables = `
   CREATE TABLE named_owners (
     account TEXT NOT NULL, room_id TEXT NOT NULL, known_at TEXT NOT NULL, since TEXT, until TEXT, PRIMARY KEY (account, room_id)
   ) STRICT, WITHOUT ROWID;
+  CREATE INDEX named_owners_of_room ON named_owners (room_id);
 
   CREATE TABLE participants (
     id INTEGER PRIMARY KEY AUTOINCREMENT, room_id TEXT NOT NULL, account TEXT NOT NULL, role TEXT NOT NULL, UNIQUE (room_id, account, role)

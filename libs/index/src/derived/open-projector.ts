@@ -118,7 +118,11 @@ export const openProjector = async (
     if (!readLogCheckpoint(file.db)) {
       throw new Error('Events were rewritten while the file was being built.')
     }
+    // Use one transaction, so that no query sees a room missing between its removal and its reindexing. After a failure, replacing the file
+    // ends the transaction.
+    file.db.exec('BEGIN IMMEDIATE')
     await writer.rewrite(change)
+    file.db.exec('COMMIT')
     needsReplacement = false
     store.invalidation.invalidate(change.streams)
   }

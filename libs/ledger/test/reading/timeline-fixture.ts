@@ -13,8 +13,8 @@ export const createTimelineFixture = (factsPerSegment?: number) => {
     async *readStream(name: string, { from = 0, limit = Infinity, neededRevisions }: ReadStreamOptions = {}) {
       for (const event of stream.events.filter(({ revision }) => revision >= from).slice(0, limit)) {
         if (neededRevisions?.includes(event.revision) === false) {
- continue
-}
+          continue
+        }
         stream.readCount += 1
         yield { ...event, stream: name, position: BigInt(event.revision) }
       }

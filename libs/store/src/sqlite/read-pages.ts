@@ -44,7 +44,12 @@ async function* readStreamPages(reader: SqliteLogReader, stream: string, options
   let nextRevision = from ?? (step > 0 ? 0 : Number.MAX_SAFE_INTEGER)
   let remaining = limit
   while (remaining > 0) {
-    const { events, more } = neededRevisions ? reader.revisionsPage(stream, neededRevisions.filter((revision) => revision >= nextRevision)) : reader.streamPage(stream, direction, nextRevision, remaining)
+    const { events, more } = neededRevisions
+      ? reader.revisionsPage(
+          stream,
+          neededRevisions.filter((revision) => revision >= nextRevision),
+        )
+      : reader.streamPage(stream, direction, nextRevision, remaining)
     yield* events
     if (!more) {
       return
