@@ -1,4 +1,4 @@
-import { mkdtemp } from 'node:fs/promises'
+import { cp, mkdtemp } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { startChild, type BenchProcess } from './child.js'
 import { startGenerator, type Generator } from './generator/index.js'
@@ -14,20 +14,24 @@ export interface BenchOptions {
   readonly rounds: number
   /** The number of events in the largest ledger. */
   readonly events: number
+  /** A built checkout of an earlier release, for the benchmarks that compare with one. */
+  readonly release: string | undefined
   /** The directory for the service's CPU profiles. */
   readonly profile: string | undefined
 }
 
 /** The context that each benchmark receives. Processes that a benchmark starts are stopped when it ends. */
-export interface Bench extends Pick<BenchOptions, 'isQuick' | 'rounds' | 'events'> {
+export interface Bench extends Pick<BenchOptions, 'isQuick' | 'rounds' | 'events' | 'release'> {
   /** The duration of one measurement. */
   readonly seconds: number
   /** Creates an empty directory. */
   createDirectory(name: string): Promise<string>
+  /** Copies a data directory, for a benchmark that changes it. */
+  copyDirectory(original: string): Promise<string>
   ledger(size: Size): Promise<Ledger>
   /** Provides a ledger with a custom workload. */
   readonly keep: DirectoryCache
-  service(directory: string, env?: Readonly<Record<string, string>>): Promise<Service>
+  service(directory: string, env?: Readonly<Record<string, string>>, build?: string): Promise<Service>
   /** Starts a bare Fastify server that acknowledges callbacks and, if a store is given, appends them first. */
   baseline(store?: string): Promise<BaselineServer>
   /** @param program a path relative to test/bench */
@@ -43,7 +47,7 @@ export interface BaselineServer {
 
 type Size = 'small' | 'middle' | 'large'
 
-export const createBench = ({ directory, ledgers, isQuick, rounds, events, profile }: BenchOptions) => {
+export const createBench = ({ directory, ledgers, isQuick, rounds, events, release, profile }: BenchOptions) => {
   const sizes: Readonly<Record<Size, number>> = {
     small: isQuick ? 1_000 : 10_000,
     middle: isQuick ? 5_000 : 200_000,
@@ -62,14 +66,21 @@ export const createBench = ({ directory, ledgers, isQuick, rounds, events, profi
       isQuick,
       rounds,
       events,
+      release,
+      copyDirectory: async (original) => {
+        const copy = await createDirectory('copy')
+        // Preserve timestamps, because the service treats a file with a different modification time as altered.
+        await cp(original, copy, { recursive: true, preserveTimestamps: true })
+        return copy
+      },
       seconds: isQuick ? 1 : 3,
       createDirectory,
       ledger: (size) => getLedger(sizes[size]),
       keep: directoryCache,
       child,
-      service: async (directory, env) => {
+      service: async (directory, env, build) => {
         const profilingEnv = profile && { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${resolve(profile)}` }
-        const service = await startService(directory, { ...env, ...profilingEnv })
+        const service = await startService(directory, { ...env, ...profilingEnv }, build)
         cleanup.defer(service.stop)
         return service
       },

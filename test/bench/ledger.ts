@@ -48,16 +48,27 @@ export const createLedgers =
     })
 
 /** Fills a store with a callback series by running `room-ledger import`. @returns callbacks per second */
-export const importCallbacks = async (
+export const importCallbacks = (
   directory: string,
   series: CallbackSeries,
   count: number,
   env: Readonly<Record<string, string>> = {},
-): Promise<number> => {
+): Promise<number> => importLines(directory, generateLines(series, count), env).then(({ rate }) => rate)
+
+function* generateLines(series: CallbackSeries, count: number): Generator<string> {
+  for (let n = 0; n < count; n += 1) {
+    yield JSON.stringify({ body: callbackAt(series, n) })
+  }
+}
+
+/** Runs `room-ledger import`, and checks that every line was stored. */
+export const importLines = async (directory: string, lines: Iterable<string>, env: Readonly<Record<string, string>> = {}) => {
   const file = join(directory, 'callbacks.ndjson')
   const output = createWriteStream(file)
-  for (let n = 0; n < count; n += 1) {
-    if (!output.write(`${JSON.stringify({ body: callbackAt(series, n) })}\n`)) {
+  let count = 0
+  for (const line of lines) {
+    count += 1
+    if (!output.write(`${line}\n`)) {
       await once(output, 'drain')
     }
   }
@@ -66,9 +77,10 @@ export const importCallbacks = async (
   const startedAt = performance.now()
   const program = runProgram(['import', file], { ...buildTestSettings(directory), ...env }, directory, checkout)
   const { code } = await program.ended
-  if (code !== 0 || !program.stdout().startsWith(`${count} recorded`)) {
+  const storedCounts = program.stdout().matchAll(/(\d+) (?:recorded|stored|quarantined)/g)
+  if (code !== 0 || storedCounts.reduce((sum, [, stored]) => sum + Number(stored), 0) !== count) {
     throw new Error(`The import failed: ${program.output().slice(0, 2000)}`)
   }
   await rm(file)
-  return count / ((performance.now() - startedAt) / 1000)
+  return { count, rate: count / ((performance.now() - startedAt) / 1000) }
 }

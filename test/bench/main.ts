@@ -1,12 +1,13 @@
-// npm run bench -- [PART…] [--quick] [--rounds N] [--events N] [--ledgers DIRECTORY] [--profile DIRECTORY] [--json FILE]
+// npm run bench -- [PART…] [--quick] [--rounds N] [--events N] [--ledgers DIRECTORY] [--release DIRECTORY]
+//   [--profile DIRECTORY] [--json FILE]
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { cpus, release, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createBench } from './bench.js'
 import type { Measurement } from './measurement.js'
 import { optInBenchmarks, benchmarks } from './scenarios/index.js'
-import { formatTable } from './table.js'
+import { formatRow, formatTable } from './table.js'
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,6 +21,8 @@ const { values: options, positionals } = parseArgs({
     ledgers: { type: 'string' },
     /** A directory for CPU profiles of the service, one per thread. Profiling slows the service down. */
     profile: { type: 'string' },
+    /** A built checkout of an earlier release, which `many-rooms` uses as its baseline. */
+    release: { type: 'string' },
     json: { type: 'string' },
   },
 })
@@ -56,12 +59,23 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 
 const { quick: isQuick, rounds = isQuick ? 3 : 5, ledgers = directory, profile, events = isQuick ? 20_000 : 1_000_000 } = options
-const createContext = createBench({ directory, ledgers, isQuick, rounds: Number(rounds), events: Number(events), profile })
+const createContext = createBench({
+  directory,
+  ledgers: resolve(ledgers),
+  isQuick,
+  rounds: Number(rounds),
+  events: Number(events),
+  release: options.release && resolve(options.release),
+  profile,
+})
 try {
   for (const name of names) {
     console.error(`${new Date().toLocaleTimeString('en-GB')} ${name}`)
     cleanup = new AsyncDisposableStack()
-    measurements.push(...(await benchmarks[name]!(createContext(cleanup))))
+    for await (const measurement of await benchmarks[name]!(createContext(cleanup))) {
+      measurements.push(measurement)
+      console.error(`  ${formatRow(measurement).filter(Boolean).join(' | ')}`)
+    }
     await cleanup.disposeAsync()
   }
   await finish(0)

@@ -22,10 +22,13 @@ export interface Service {
   stop(): Promise<void>
 }
 
-/** @param directory the data directory; existing data is reopened */
-export const startService = async (directory: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
+/**
+ * @param directory the data directory; existing data is reopened
+ * @param build a built checkout of the version to run
+ */
+export const startService = async (directory: string, env: Readonly<Record<string, string>> = {}, build = checkout): Promise<Service> => {
   const { secret } = await writeKey(directory)
-  const program = runProgram(['serve'], { ...buildTestSettings(directory), NODE_ENV: 'production', ...env }, directory, checkout)
+  const program = runProgram(['serve'], { ...buildTestSettings(directory), NODE_ENV: 'production', ...env }, directory, build)
   const stopWithSignal = async (signal: NodeJS.Signals): Promise<void> => {
     program.kill(signal)
     await program.ended

@@ -17,7 +17,7 @@ const formatTarget = (measurement: Measurement): string => {
   return `${bound}${measurement.baseline ? '' : ` ${measurement.unit}`.trimEnd()}, ${meetsTarget(measurement) ? 'met' : 'missed'}`
 }
 
-const formatRow = (measurement: Measurement): readonly string[] => {
+export const formatRow = (measurement: Measurement): readonly string[] => {
   const { what, unit, values, baseline } = measurement
   const ratio = getBaselineRatio(measurement)
   return [

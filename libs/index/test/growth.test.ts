@@ -66,7 +66,7 @@ describe('the room index of an old ledger', () => {
       counts.push(getPageItems(roomIndex.listBroadcasts({ limit: 9 })).length)
       return readStream(...args)
     }
-    const onInvalidated = vi.fn()
+    const onInvalidated = vi.fn<() => void>()
     store.invalidation.subscribe(onInvalidated)
     await roomIndex.rewrite({ streams: ['room-show'], ids: [] })
     expect(counts).toEqual([2])

@@ -1,11 +1,11 @@
 import { glob, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import type { LoadResult, CallbackSeries } from '../generator/index.js'
 import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
+import { erase } from '../erase.js'
 
 /** Erases accounts that each appear in 1 of 40 events while callbacks arrive, then searches the files for their IDs. */
 export const measureErasure = async (bench: Bench): Promise<readonly Measurement[]> => {
@@ -42,8 +42,7 @@ export const measureErasure = async (bench: Bench): Promise<readonly Measurement
   for (let round = 0; round < bench.rounds; round += 1) {
     const account = `host-${round + 10}`
     const withoutErasure = await sendCallbacks()
-    const startedAt = performance.now()
-    const [duringErasure, times] = await Promise.all([sendCallbacks(), erase(service, account, startedAt)])
+    const [duringErasure, times] = await Promise.all([sendCallbacks(), erase(service, account)])
     rounds.push({ withoutErasure, duringErasure, ...times, filesLeft: await countFilesContaining(directory, account) })
   }
   const sizeLabel = `of ${(count / accountCount).toLocaleString('en')} events in ${count.toLocaleString('en')}`
@@ -58,23 +57,6 @@ export const measureErasure = async (bench: Bench): Promise<readonly Measurement
       target: { atMost: 2 },
     },
   ]
-}
-
-const erase = async ({ url, secret }: { readonly url: string; readonly secret: string }, account: string, startedAt: number) => {
-  const headers = { authorization: `Bearer ${secret}`, 'content-type': 'application/json' }
-  const response = await fetch(`${url}/v1/erasures`, { method: 'POST', headers, body: JSON.stringify({ account, reason: 'Measured' }) })
-  if (response.status !== 202) {
-    throw new Error(`The erasure request was rejected: ${await response.text()}`)
-  }
-  const responseSeconds = (performance.now() - startedAt) / 1000
-  const { erasureId } = (await response.json()) as { readonly erasureId: string }
-  for (;;) {
-    const { status } = (await (await fetch(`${url}/v1/erasures/${erasureId}`, { headers })).json()) as { readonly status: string }
-    if (status === 'done') {
-      return { responseSeconds, completionSeconds: (performance.now() - startedAt) / 1000 }
-    }
-    await delay(50)
-  }
 }
 
 const countFilesContaining = async (directory: string, account: string): Promise<number> => {

@@ -23,8 +23,12 @@ import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
 import { measureViewerCallbacks } from './viewers.js'
+import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
+import { measureGifts } from './gifts.js'
+import { measureGrowth } from './growth.js'
+import { measureManyRooms } from './many-rooms.js'
 
-export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]>
+export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]> | AsyncIterable<Measurement>
 
 /** The benchmarks, in the order in which they run. */
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
@@ -43,6 +47,11 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   start: measureStartup,
   reads: measureReads,
   scale: measureScale,
+  growth: measureGrowth,
+  gifts: measureGifts,
+  'many-rooms': measureManyRooms,
+  'eventstore-size': measureEventStoreSize,
+  'expired-rooms': measureExpiredRooms,
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
   dashboard: measureDashboard,

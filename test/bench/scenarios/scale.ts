@@ -1,4 +1,3 @@
-import { cp } from 'node:fs/promises'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'
 import type { Measurement } from '../measurement.js'
@@ -12,10 +11,7 @@ import { listEndpointPaths } from './reads.js'
 export const measureScale = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
   const prepareLoads = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<LoadResult>>>> => {
-    const directory = await bench.createDirectory('scale')
-    // Preserve timestamps, because the service treats a file with a different modification time as altered.
-    await cp(ledger.directory, directory, { recursive: true, preserveTimestamps: true })
-    const service = await bench.service(directory)
+    const service = await bench.service(await bench.copyDirectory(ledger.directory))
     await service.caughtUp()
     await waitUntilIdle(service.pid)
     const { url, secret } = service

@@ -1,0 +1,39 @@
+import { generateActivity, toImportLine } from '../../apps/sandbox/src/index.js'
+import { activitySettings } from '../support/activity.js'
+import { buildCreateCallback, buildDestroyCallback } from '../support/on-air-steps.js'
+import type { Bench } from './bench.js'
+import { importLines } from './ledger.js'
+
+/** The end of the generated activity. It is fixed, so that ledgers from different runs have the same last days. */
+export const activityEnd = Date.parse('2026-03-01T00:00:00Z')
+/** An account with one broadcast on the last day, in a room of the same name. */
+export const newcomer = 'newcomer'
+
+/** Yields about `events` import lines. A larger number adds older days. */
+export function* generateAgedLines(hosts: number, events: number): Generator<string> {
+  const options = { hosts, until: activityEnd }
+  const eventsPerDay = generateActivity({ ...options, days: 30 }).reduce((count) => count + 1, 0) / 30
+  yield* generateActivity({ ...options, days: Math.round(events / eventsPerDay) }).map(toImportLine)
+  const lastBodies = [
+    buildCreateCallback(newcomer, newcomer, activityEnd - 2_000),
+    buildDestroyCallback(newcomer, activityEnd - 1_000),
+    { CallbackCommand: 'Live.CallbackAfterSomethingNew' },
+  ]
+  yield* lastBodies.map((body) => toImportLine({ body, roomId: newcomer, time: activityEnd }))
+}
+
+/** Provides the ledger of an application that reaches `bench.events` after about a year. It has no derived files. */
+export const getAgedLedger = (bench: Bench, events: number) => {
+  const hosts = Math.ceil(bench.events / 1_700)
+  return bench.keep(`aged-${hosts}-hosts-${events}`, (directory) =>
+    importLines(directory, generateAgedLines(hosts, events), activitySettings),
+  )
+}
+
+/** Builds the derived files of a ledger, so that later runs can skip the rebuild. */
+export const buildDerivedFiles = async (bench: Bench, ...args: Parameters<Bench['service']>): Promise<object> => {
+  const service = await bench.service(...args)
+  await service.caughtUp()
+  await service.stop()
+  return {}
+}
