@@ -87,6 +87,7 @@ it.each([
   '"anna"\r\n"ben"\r\n',
   'account,requested\r\nanna,2026-03-01\r\nben,2026-03-04\r\n',
   'Requests in March\n\nid;User ID\n1;anna\n2;ben\n',
+  '"anna";\n"ben";\n',
   '["anna", "ben"]',
   '{"accounts": [{"id": 1, "account": "anna"}, {"id": 2, "account": "ben"}]}',
 ])('reads both accounts from %j', async (content) => {

@@ -88,3 +88,9 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   expect((await world.api('get', '/v1/webhooks/crm')).body.keyRemoved).toBe(true)
   expect((await run('doctor')).stdout).toMatch(/^note +webhooks +crm .* partner/m)
 })
+
+it('reports an unusable sink before the first start', async () => {
+  const { stdout } = await callProgram(['doctor'], { AUDIT_CHECKPOINT_SINK: join(world.directory, 'keys.json', 'sink') }, directory)
+
+  expect(stdout).toMatch(/^fix +sink .*is not a directory/m)
+})

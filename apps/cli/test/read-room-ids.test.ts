@@ -31,6 +31,7 @@ it.each<[string, string | Buffer]>([
   ['a table with row numbers in an id column', 'id,room,owner\n1,show-1,anna\n2,0042,ben\n'],
   ['a table with row numbers in a # column', '#,room\n1,show-1\n2,0042\n'],
   ['JSON with row numbers', '[{"id": 1, "room": "show-1"}, {"id": 2, "room": "0042"}]'],
+  ['a table with two header rows', 'Values,,\nid,room,owner\n1,show-1,anna\n2,0042,ben\n'],
   ['a table with semicolons', buildTable(';')],
   ['a table with tabs, in UTF-16', Buffer.from(`\uFEFF${buildTable('\t', '\r\n')}`, 'utf16le')],
   ['a table with empty rows', `${buildTable(',', '\r\n')}\r\n,\r\n\r\n`],
@@ -88,6 +89,6 @@ it.each([
   await expect(readIdsFrom(content)).rejects.toThrow(message)
 })
 
-it.each(['', '[]', 'room id,name\n', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
+it.each(['', '[]', 'id,room\n', 'room id,name\n', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
   await expect(readIdsFrom(content)).rejects.toThrow('contains no room IDs')
 })

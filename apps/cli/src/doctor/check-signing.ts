@@ -49,6 +49,22 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
   return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
 }
 
+/** Checks the sink of a ledger that does not exist yet. */
+export const checkSinkOfNewLedger = async ({ audit: { checkpointSink, s3 } }: SigningSettings): Promise<readonly DoctorFinding[]> => {
+  if (checkpointSink === undefined) {
+    return []
+  }
+  const sink = openCheckpointSink(checkpointSink, s3)
+  const usedSinkProblem = `${sink.name} already has checkpoints. Restore the ledger that wrote them, or use a separate sink for each ledger`
+  const problem =
+    checkSinkDirectory(checkpointSink) ??
+    (await sink.latest(false).then(
+      (note) => (note === undefined ? undefined : usedSinkProblem),
+      (error: Error) => error.message,
+    ))
+  return [problem === undefined ? createOkFinding('sink', `${sink.name} has no checkpoint yet`) : createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${problem}`)]
+}
+
 const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {
   if (currentKey.name !== ledgerOrigin) {
     return createErrorFinding(

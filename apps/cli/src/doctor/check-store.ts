@@ -6,7 +6,7 @@ import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWrit
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
 import { detectMisplacedLedger, openStore } from '#ledger/open'
 import { readLedgerFile } from '../stores.js'
-import { checkCheckpoints, checkSigning } from './check-signing.js'
+import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
 import { checkStreams } from './check-streams.js'
 import { checkWebhookKeys } from './check-webhooks.js'
@@ -33,7 +33,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       if (otherLedger) {
         return [createErrorFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
       }
-      return [createOkFinding('store', `${path} does not exist yet; the service creates it when it first starts`)]
+      return [createOkFinding('store', `${path} does not exist yet; the service creates it when it first starts`), ...(await checkSinkOfNewLedger(settings))]
     }
   }
   try {

@@ -105,7 +105,7 @@ const parseRows = (lines: readonly string[], declaredDelimiter: string | undefin
   }
   // An ID may contain any punctuation, as in `auth0|7`, and a fragment of one ID could match another.
   const tableWithoutHeader = kind.isStrict ? undefined : tables.find(hasRegularColumns)
-  const isQuotedList = (rows: readonly Row[]): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.length === 1)
+  const isQuotedList = (rows: readonly Row[]): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.slice(1).join('') === '')
   const table = declaredTable ?? tables.find(hasHeaderWithColumns) ?? tableWithoutHeader ?? tables.find(isQuotedList)
   const toRow = (line: string, index: number): Row => ({ line: index + 1, cells: [line.trim()] })
   return table ?? lines.map(toRow).filter(({ cells: [id] }) => id !== '' && !id!.startsWith('#'))
@@ -148,7 +148,7 @@ const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell
 
 /**
  * Finds the header row and the ID column. An unambiguous column name, such as `roomId`, may be in any of the first rows. An ambiguous
- * name, such as `id`, must be in the first row after any title rows, and must be followed by more rows.
+ * name, such as `id`, must be in the first row after any title rows, and must be followed by more rows or columns.
  */
 const findHeader = (rows: readonly Row[], kind: IdKind): Header | undefined => {
   const firstRows = rows.slice(0, maxTitleRows)
@@ -158,9 +158,12 @@ const findHeader = (rows: readonly Row[], kind: IdKind): Header | undefined => {
   if (namedRow) {
     return { rowIndex: rows.indexOf(namedRow), column: findIdColumn(namedRow.cells, kind) }
   }
-  const rowIndex = countTitleRows(rows)
-  const column = findIdColumn(firstRows[rowIndex]?.cells ?? [], kind)
-  return column < 0 || rowIndex === rows.length - 1 ? undefined : { rowIndex, column }
+  const titleCount = countTitleRows(rows)
+  // In a header of two rows, the upper row names groups of columns, and its merged cells are empty.
+  const candidates = rows[titleCount]?.cells.includes('') ? [titleCount + 1, titleCount] : [titleCount]
+  return candidates
+    .map((rowIndex) => ({ rowIndex, column: findIdColumn(firstRows[rowIndex]?.cells ?? [], kind) }))
+    .find(({ rowIndex, column }) => column >= 0 && (rowIndex < rows.length - 1 || rows[rowIndex]!.cells.length > 1))
 }
 
 /** Matches text that looks like a table's title. It looks for typical title words, because IDs may contain spaces too. */
