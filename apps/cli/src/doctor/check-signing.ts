@@ -62,7 +62,11 @@ export const checkSinkOfNewLedger = async ({ audit: { checkpointSink, s3 } }: Si
       (note) => (note === undefined ? undefined : usedSinkProblem),
       (error: Error) => error.message,
     ))
-  return [problem === undefined ? createOkFinding('sink', `${sink.name} has no checkpoint yet`) : createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${problem}`)]
+  return [
+    problem === undefined
+      ? createOkFinding('sink', `${sink.name} has no checkpoint yet`)
+      : createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${problem}`),
+  ]
 }
 
 const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {

@@ -33,7 +33,10 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       if (otherLedger) {
         return [createErrorFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
       }
-      return [createOkFinding('store', `${path} does not exist yet; the service creates it when it first starts`), ...(await checkSinkOfNewLedger(settings))]
+      return [
+        createOkFinding('store', `${path} does not exist yet; the service creates it when it first starts`),
+        ...(await checkSinkOfNewLedger(settings)),
+      ]
     }
   }
   try {
