@@ -49,6 +49,15 @@ describe('migrateLog', () => {
     expect(await target.head()).toBe(head)
   })
 
+  it('verifies what it copied from a source that keeps growing, and counts the rest', async () => {
+    const result = await migrateLog(source, target, async (name, _total, task) => {
+      await appendToStreams(source, name === 'Copying' || name === 'Verifying' ? ['room-a'] : [])
+      return task(() => undefined)
+    })
+    expect(result).toMatchObject({ copied: 7, remaining: 2, difference: undefined })
+    expect(await migrateLog(source, target, withoutProgress)).toMatchObject({ copied: 2, remaining: 0 })
+  })
+
   it('copies only the new events on a second run', async () => {
     await migrateLog(source, target, withoutProgress)
     await appendToStreams(source, ['room-c', 'room-a'])

@@ -11,7 +11,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const rounds = realServerUrl ? 150 : 4
 const run = randomUUID().slice(0, 8)
 const start = Date.now() - 600_000
-const settings = { LIVE_RECORD_ON_AIR: 'true', LIVE_CALLBACK_KEEP: `Live.Kept${run}` }
+const settings = { LIVE_RECORD_ON_AIR: 'true', LIVE_CALLBACK_KEEP: `Live.Kept${run}`, LIVE_CALLBACK_INBOX_MB: '0' }
 
 describe('two instances that write to the same stream', () => {
   let first: World

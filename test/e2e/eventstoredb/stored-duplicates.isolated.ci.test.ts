@@ -41,6 +41,9 @@ const paths = [
   '/v1/broadcasts/summary?by=owner&roomId=show',
   '/v1/audit/anomalies',
   '/v1/quarantine',
+  '/v1/owner-changes',
+  '/v1/audit/activity?person=annabelle',
+  '/v1/audit/activity?person=all',
 ]
 
 describe('a ledger in which two instances stored events twice', () => {
