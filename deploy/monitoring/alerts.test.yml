@@ -74,7 +74,7 @@ tests:
           - exp_labels: { severity: critical, instance: frozen }
             exp_annotations:
               summary: 'The room index of frozen is stuck, so room lists are out of date. See the service log'
-              runbook: docs/how-to/run-on-eventstoredb.md
+              runbook: docs/reference/eventstoredb-streams.md
 
   - name: given a callback that a backend has missed, then that is an alert
     interval: 1m
@@ -160,7 +160,7 @@ tests:
           - exp_labels: { severity: critical, instance: a, model: directory, stream: room-1, position: '42' }
             exp_annotations:
               summary: The read model directory of a is stuck at position 42 in stream room-1
-              runbook: docs/how-to/run-on-eventstoredb.md
+              runbook: docs/reference/eventstoredb-streams.md
 
   - name: reports a permanent stream problem for an hour, and any other until it is fixed
     interval: 1m
@@ -174,14 +174,14 @@ tests:
           - exp_labels: { severity: warning, job: room-ledger, kind: foreign-events }
             exp_annotations:
               summary: 1 room streams were changed outside the ledger (foreign-events). GET /v1/status names them
-              runbook: docs/how-to/run-on-eventstoredb.md
+              runbook: docs/reference/eventstoredb-streams.md
       - eval_time: 190m
         alertname: RoomLedgerStreamsChanged
         exp_alerts:
           - exp_labels: { severity: warning, job: room-ledger, kind: access-denied }
             exp_annotations:
               summary: 2 room streams were changed outside the ledger (access-denied). GET /v1/status names them
-              runbook: docs/how-to/run-on-eventstoredb.md
+              runbook: docs/reference/eventstoredb-streams.md
 
   - name: raises an alert for a series that is above zero in its first scrape, and ends it later
     interval: 1m

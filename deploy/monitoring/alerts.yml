@@ -129,14 +129,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The room index of {{ $labels.instance }} is stuck, so room lists are out of date. See the service log'
-          runbook: docs/how-to/run-on-eventstoredb.md
+          runbook: docs/reference/eventstoredb-streams.md
       - alert: RoomLedgerReadModelStuck
         expr: room_ledger_read_model_stuck == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'The read model {{ $labels.model }} of {{ $labels.instance }} is stuck at position {{ $labels.position }} in stream {{ $labels.stream }}'
-          runbook: docs/how-to/run-on-eventstoredb.md
+          runbook: docs/reference/eventstoredb-streams.md
       - alert: RoomLedgerStreamsChanged
         # The excluded kinds are permanent, so they raise the alert only for an hour after they appear.
         expr: >-
@@ -148,7 +148,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} room streams were changed outside the ledger ({{ $labels.kind }}). GET /v1/status names them'
-          runbook: docs/how-to/run-on-eventstoredb.md
+          runbook: docs/reference/eventstoredb-streams.md
       - alert: RoomLedgerConsumerBehind
         expr: room_ledger_consumer_lag >= 10000
         for: 30m

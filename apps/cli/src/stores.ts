@@ -1,9 +1,8 @@
 import { statSync } from 'node:fs'
 import { createClock, type EventLog } from '#store'
-import { openSqliteEventLog } from '#store/sqlite'
 import { createRoomLedger } from '#ledger'
 import { describeEventStore, type EventStoreSettings, type Settings } from '#platform/settings'
-import { openLedger } from '#ledger/open'
+import { openLedger, openLedgerFile } from '#ledger/open'
 import { logger } from './logger.js'
 import { UserError } from './run-command.js'
 
@@ -47,6 +46,6 @@ export const checkStoreExists = (store: EventStoreSettings): string | undefined 
 
 /** Opens a SQLite ledger without locking or changing it, and closes it when `read` is done. */
 export const readLedgerFile = async <Result>(path: string, read: (log: EventLog) => Promise<Result>): Promise<Result> => {
-  const log = openSqliteEventLog(path)
+  const log = openLedgerFile(path)
   return read(log).finally(log.close)
 }

@@ -68,7 +68,7 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     let oldest: string | undefined
     for await (const event of await readUnfilteredEventsAfter(store, from, reader, limit)) {
       scanned += 1
-      if (event.foreign !== undefined || !types.includes(event.type)) {
+      if (!types.includes(event.type)) {
         continue
       }
       count += 1
@@ -110,10 +110,8 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
           if (event.position > upTo) {
             break
           }
-          if (event.foreign === undefined) {
             addToTallies(tallies, event)
             count += Number(matchingTypes.has(event.type))
-          }
           scanned += 1
           remainingBudget -= 1
           const isOverBudget = scanned >= minScanned && (remainingBudget <= 0 || performance.now() >= deadline)

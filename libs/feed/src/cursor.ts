@@ -6,7 +6,6 @@ import {
   loadCursorCipher,
   readEventAt,
   readFirstOwnEvent,
-  withoutForeignEvents,
   type EventStore,
   type RecordedEvent,
   type CursorCipher,
@@ -125,7 +124,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       return -1
     }
     return (
-      (await bisectStream(withoutForeignEvents(store), timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
+      (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
     )
   }
   const getMarkerPosition = async (marker: number): Promise<bigint> => {
@@ -150,7 +149,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     if (!ids) {
       return false
     }
-    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1 }))
+    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1, includeForeign: true }))
     return first !== undefined && !matchesIdPrefix(ids[0], first)
   }
   const matchesEvent = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
@@ -165,7 +164,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       return erasure && feedStart
     }
     const after = await getMarkerPosition(await findMarkerBefore(recordedAt))
-    for await (const event of store.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix] })) {
+    for await (const event of store.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix], includeForeign: true })) {
       if (isErased(event) && matchesEvent(cursor, event)) {
         return toLocation(event)
       }

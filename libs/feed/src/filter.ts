@@ -20,11 +20,11 @@ export const getStreamPrefixes = ({ types }: FeedFilter): readonly string[] =>
 export const getStreamsOfRoom = (roomId: string, filter: FeedFilter): readonly string[] =>
   getStreamPrefixes(filter).map((prefix) => prefix + roomId)
 
-/** Returns a predicate that tests events against the filter. Events that other programs have written to a room's stream never match. */
+/** Returns a predicate that tests events against the filter. */
 export const createEventMatcher = (filter: FeedFilter): ((event: RecordedEvent) => boolean) => {
   const matchingTypes = new Set<string>(filter.types ?? roomEventTypes)
   const streams = filter.roomId === undefined ? undefined : getStreamsOfRoom(filter.roomId, filter)
-  return (event) => event.foreign === undefined && matchingTypes.has(event.type) && (streams?.includes(event.stream) ?? true)
+  return (event) => matchingTypes.has(event.type) && (streams?.includes(event.stream) ?? true)
 }
 
 /** Where a read starts. The cursor is optional. Without it, reading a single room requires a binary search for the revision to start at. */

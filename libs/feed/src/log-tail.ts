@@ -70,9 +70,8 @@ export const createLogTail = (
       for (const event of events) {
         // Drop the raw callback. It is audit evidence that the feed does not expose, and it would take up most of the memory.
         const { callback: _, ...metadata } = event.metadata
-        const content = event.foreign === undefined ? { data: event.data, metadata } : { data: {}, metadata: {} }
-        const weight = metadataBytes + JSON.stringify(content.data).length
-        target.add({ event: { ...event, ...content }, position: event.position, cursor: encodeCursor(event), weight })
+        const weight = metadataBytes + JSON.stringify(event.data).length
+        target.add({ event: { ...event, metadata }, position: event.position, cursor: encodeCursor(event), weight })
       }
       scheduleWake()
     }

@@ -7,7 +7,6 @@ import {
   createDeduplicatingAppender,
   decodeListCursor,
   encodeListCursor,
-  withoutForeignEvents,
   type EventStore,
   type JsonObject,
   type RecordedEvent,
@@ -99,7 +98,7 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
     before ??
     (latest === undefined
       ? undefined
-      : await bisectStream(withoutForeignEvents(store), accessLogStream, (event) => recordedAtMsOf(event) < latest))
+      : await bisectStream(store, accessLogStream, (event) => recordedAtMsOf(event) < latest))
   if (end === 0) {
     return
   }
@@ -107,12 +106,12 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
     if (recordedAtMsOf(event) < earliest) {
       return
     }
-    const isMatch = event.type === accessEventType && event.foreign === undefined && matches(event, filter)
+    const isMatch = event.type === accessEventType && matches(event, filter)
     yield { revision: event.revision, access: isMatch ? toEntry(event) : undefined }
   }
 }
 
-const recordedAt = ({ metadata, foreign }: RecordedEvent): string => (foreign === undefined ? String(metadata['recordedAt']) : '')
+const recordedAt = ({ metadata }: RecordedEvent): string => String(metadata['recordedAt'])
 const recordedAtMsOf = (event: RecordedEvent): number => Date.parse(recordedAt(event))
 
 const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, automatic = false }: AccessFilter): boolean => {

@@ -16,10 +16,7 @@ export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentit
   if (firstEvent) {
     return { sdkAppId: Number(firstEvent.data['sdkAppId']), isSandbox: firstEvent.data['isSandbox'] === true }
   }
-  for await (const { metadata, foreign } of store.readAll({ prefixes: merkleTreeStreams })) {
-    if (foreign !== undefined) {
-      continue
-    }
+  for await (const { metadata } of store.readAll({ prefixes: merkleTreeStreams })) {
     return typeof metadata['sdkAppId'] === 'number' ? { sdkAppId: metadata['sdkAppId'], isSandbox: undefined } : undefined
   }
   return undefined

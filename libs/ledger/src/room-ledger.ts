@@ -210,6 +210,7 @@ const createRoomAggregates = (
   new AggregateStore<RoomState>({
     store,
     initialState: () => initialRoomState,
+    includeForeign: true,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
     maxWeight: maxCachedItems,

@@ -3,6 +3,7 @@ import type { AggregateCache } from './aggregate-cache.js'
 import type { AggregateDefinition, Compaction, VersionedState } from './aggregate.js'
 import type { EventStore } from './event-store.js'
 import type { RecordedEvent } from './event.js'
+import { isForeignEvent } from './skip-foreign-events.js'
 
 export interface AggregateLoaderOptions<State> extends AggregateDefinition<State> {
   readonly store: EventStore
@@ -67,7 +68,8 @@ export class AggregateLoader<State> {
   /** Applies one or more events to a state. */
   fold({ state }: VersionedState<State>, events: readonly RecordedEvent[]): VersionedState<State> {
     const { revision, position } = events.at(-1)!
-    return { state: this.#options.evolve(state, events), revision, position }
+    const { evolve, includeForeign } = this.#options
+    return { state: evolve(state, includeForeign ? events : events.filter((event) => !isForeignEvent(event))), revision, position }
   }
 
   /** Calls `onTruncated`, at most once per stream. */
@@ -110,7 +112,9 @@ export class AggregateLoader<State> {
   async #readAfter(stream: string, start: VersionedState<State>): Promise<VersionedState<State>> {
     const { store, lastEventOnly = false } = this.#options
     const skipsHistory = lastEventOnly && start.revision < 0
-    const events = store.readStream(stream, skipsHistory ? { direction: 'backwards', limit: 1 } : { from: start.revision + 1 })
+    const range = skipsHistory ? ({ direction: 'backwards', limit: 1 } as const) : { from: start.revision + 1 }
+    // Foreign events count toward the revision that the next append must expect.
+    const events = store.readStream(stream, { ...range, includeForeign: true })
 
     let current = start
     let batch: RecordedEvent[] = []

@@ -20,7 +20,12 @@ export type AppendResult =
       readonly actual: number
     }
 
-export interface ReadStreamOptions {
+export interface ForeignEventOptions {
+  /** Also returns the events that other programs wrote to the ledger's streams. See `filterForeignEvents`. Default: false. */
+  readonly includeForeign?: boolean
+}
+
+export interface ReadStreamOptions extends ForeignEventOptions {
   readonly direction?: 'forwards' | 'backwards'
   /** The first revision to return (inclusive). Default: the first event when reading forward, and the last when reading backward. */
   readonly from?: number
@@ -33,7 +38,7 @@ export interface ReadStreamOptions {
   readonly neededRevisions?: readonly number[] | undefined
 }
 
-export interface ReadAllOptions {
+export interface ReadAllOptions extends ForeignEventOptions {
   /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
   /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
@@ -41,7 +46,7 @@ export interface ReadAllOptions {
   readonly limit?: number
 }
 
-export interface FollowOptions {
+export interface FollowOptions extends ForeignEventOptions {
   /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
   /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
@@ -139,7 +144,7 @@ export interface EventLog {
   /** Returns the position of the last event in the log, or -1n if the log is empty. */
   head(): Promise<bigint>
 
-  /** Returns the newest event across all streams whose name starts with one of the prefixes, if there is one. */
+  /** Returns the newest event across all streams whose name starts with one of the prefixes. It may be a foreign event. */
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
   /** Checks whether the stream contains an event with this ID. Absent if the store would have to read the whole stream to find out. */

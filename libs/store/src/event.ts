@@ -18,7 +18,7 @@ export interface RecordedEvent extends EventToAppend {
   readonly position: bigint
   /**
    * Set if another program must have written this event to one of the ledger's streams. The value gives the reason. The event still has a
-   * revision and is covered by the audit log, but other code must not trust its content. See `markForeignEvents`.
+   * revision and is covered by the audit log, but other code must not trust its content. See `filterForeignEvents`.
    */
   readonly foreign?: string
 }

@@ -1,5 +1,6 @@
 import { StreamAccessDeniedError, type EventLog } from './event-store.js'
 import type { RecordedEvent } from './event.js'
+import { withForeignEvents } from './filter-foreign-events.js'
 
 /**
  * Reads one stream's events by scanning the log. This is slow, but it finds events that `readStream` cannot return because of a deletion, a
@@ -31,7 +32,7 @@ export const readVisibleEventAt = async (
   revision: number,
 ): Promise<RecordedEvent | 'hidden' | undefined> => {
   try {
-    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
+    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1, includeForeign: true }))
     if (event?.revision === revision) {
       return event
     }
@@ -45,7 +46,7 @@ export const readVisibleEventAt = async (
 }
 
 /**
- * Reads the event with the given revision, even if the server hides it from reads of its stream.
+ * Reads the event with the given revision, even if the server hides it from reads of its stream. It may be a foreign event.
  *
  * @param findSearchStart Returns a log position before the event, to shorten the search for a hidden event.
  * @returns `scavenged` if the stream is restricted and the log no longer has the event, or undefined if the event does not exist.
@@ -61,7 +62,7 @@ export const readEventAt = async (
   if (visibleEvent !== 'hidden') {
     return visibleEvent
   }
-  for await (const event of readStreamFromLog(store, stream, await findSearchStart())) {
+  for await (const event of readStreamFromLog(withForeignEvents(store), stream, await findSearchStart())) {
     if (event.revision >= revision) {
       return event.revision === revision ? event : 'scavenged'
     }

@@ -7,6 +7,8 @@
 export { createDeduplicatingAppender, type DeduplicatingAppender } from './append-once.js'
 export { assertAppendable, checkAppend, chunkForAppend } from './append-rules.js'
 export { createNonRoomEvent } from './non-room-event.js'
+export { filterForeignEvents, withForeignEvents } from './filter-foreign-events.js'
+export { readMatchingFromLog } from './read-matching.js'
 export { markForeignEvents } from './mark-foreign-events.js'
 export {
   appendPastForeignEvents,

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { UnreadableLedgerError, type EventLog, type EventStore } from './event-store.js'
 import { createNonRoomEvent } from './non-room-event.js'
-import { withoutForeignEvents } from './skip-foreign-events.js'
 
 /** Records the oldest release that can read the ledger. The stream is empty as long as every release can. */
 export const minimumReleaseStream = 'minimumRelease'
@@ -19,7 +18,7 @@ const { version: thisRelease } = JSON.parse(readFileSync(findPackageJSON(import.
 const compareReleases = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 
 const readMinimumRelease = async (log: EventLog): Promise<MinimumRelease | undefined> => {
-  const marks = await Array.fromAsync(withoutForeignEvents(log).readStream(minimumReleaseStream), ({ data }) => data as MinimumRelease)
+  const marks = await Array.fromAsync(log.readStream(minimumReleaseStream), ({ data }) => data as MinimumRelease)
   return marks.toSorted((a, b) => compareReleases(a.release, b.release)).at(-1)
 }
 

@@ -8,7 +8,7 @@ const maxAppendAttempts = 20
 /** Returns true if another program wrote the event. See `markForeignEvents`. */
 export const isForeignEvent = ({ foreign }: RecordedEvent): boolean => foreign !== undefined
 
-/** Returns a reader that leaves out foreign events. They do not count toward `limit`, and the other events keep their revisions. */
+/** Leaves out foreign events again, for code that otherwise works on the view from `withForeignEvents`. */
 export const withoutForeignEvents = (store: StreamReader): StreamReader => ({
   readStream: (stream, options = {}) => readOwnEvents(store, stream, options),
 })
@@ -21,7 +21,7 @@ export const readFirstOwnEvent = async (store: StreamReader, stream: string): Pr
 export const readLastOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
   (await Array.fromAsync(readOwnEvents(store, stream, { direction: 'backwards', limit: 1 })))[0]
 
-async function* readOwnEvents(store: StreamReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
+export async function* readOwnEvents(store: StreamReader, stream: string, options: ReadStreamOptions, isOwn = (event: RecordedEvent): boolean => !isForeignEvent(event)): AsyncGenerator<RecordedEvent> {
   const step = options.direction === 'backwards' ? -1 : 1
   let remaining = options.limit ?? Infinity
   let page = options
@@ -31,7 +31,7 @@ async function* readOwnEvents(store: StreamReader, stream: string, options: Read
     for await (const event of store.readStream(stream, page)) {
       readCount += 1
       nextRevision = event.revision + step
-      if (remaining > 0 && !isForeignEvent(event)) {
+      if (remaining > 0 && isOwn(event)) {
         remaining -= 1
         yield event
       }
@@ -45,8 +45,7 @@ async function* readOwnEvents(store: StreamReader, stream: string, options: Read
 }
 
 /**
- * Appends with optimistic concurrency, but does not count foreign events as a conflict. Use this for a stream that was read through
- * `withoutForeignEvents`.
+ * Appends with optimistic concurrency, but does not count foreign events as a conflict.
  *
  * @param lastRevision The revision of the last event that the caller has read, or -1 if there was none.
  * @throws the same errors as `EventStore.append`
@@ -64,7 +63,7 @@ export const appendPastForeignEvents = async (
       return result
     }
     const previous = expected
-    for await (const event of store.readStream(stream, { from: previous + 1 })) {
+    for await (const event of store.readStream(stream, { from: previous + 1, includeForeign: true })) {
       if (!isForeignEvent(event)) {
         return result
       }

@@ -18,7 +18,7 @@ export const waitForRevision = async (log: EventLog, stream: string, revision: n
   const backoff = new Backoff({ initialMs: 2, maxMs: 100 })
   for (;;) {
     const elapsedMs = performance.now() - startedAt
-    const [event] = await Array.fromAsync(log.readStream(stream, { from: revision, limit: 1 }))
+    const [event] = await Array.fromAsync(log.readStream(stream, { from: revision, limit: 1, includeForeign: true }))
     if (event) {
       return 'readable'
     }

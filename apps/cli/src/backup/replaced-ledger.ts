@@ -1,6 +1,6 @@
 import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
 import { erasuresStream, readLegalHolds, type LegalHold } from '#ledger'
-import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
+import type { EventLog, RecordedEvent } from '#store'
 import { isSqliteEventStore } from '#store/sqlite'
 import { formatCount, toSingleLine } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
@@ -17,7 +17,7 @@ export interface ReplacedLedger {
 
 /** Returns one event for each erasure of an account. */
 export const readErasures = async (log: EventLog): Promise<readonly RecordedEvent[]> =>
-  (await Array.fromAsync(withoutForeignEvents(log).readStream(erasuresStream))).filter(({ type }) => type === 'ErasureRequested')
+  (await Array.fromAsync(log.readStream(erasuresStream))).filter(({ type }) => type === 'ErasureRequested')
 
 /** Reads the ledger that a restore is about to replace. Returns undefined if it is missing or too damaged to read. */
 export const readReplacedLedger = async (path: string): Promise<ReplacedLedger | undefined> => {

@@ -32,7 +32,7 @@ export const migrateLog = async (
   const end = await source.head()
   await source.syncRewrites?.()
   const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream)
-  const sourceLog = (after = -1n) => selectEvents(source.readAll({ after }), isCopied, end)
+  const sourceLog = (after = -1n) => selectEvents(source.readAll({ after, includeForeign: true }), isCopied, end)
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),
   )
@@ -42,7 +42,7 @@ export const migrateLog = async (
   // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () =>
-    selectEvents(target.readAll({ prefixes: [...comparedPrefixes] }), (stream) => comparedPrefixes.has(getStreamPrefix(stream)))
+    selectEvents(target.readAll({ prefixes: [...comparedPrefixes], includeForeign: true }), (stream) => comparedPrefixes.has(getStreamPrefix(stream)))
 
   const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target with the source', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),

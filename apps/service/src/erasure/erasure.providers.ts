@@ -13,7 +13,7 @@ import {
   type RetentionService,
 } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
-import { markErrorAsSensitive, type EventStore } from '#store'
+import { withForeignEvents, markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
@@ -89,7 +89,7 @@ export const erasureProviders: Provider[] = [
       logger: Logger,
     ) =>
       createRetentionService({
-        store,
+        store: withForeignEvents(store),
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         days: settings.retentionDays,
         scope: settings.retentionScope,
@@ -105,13 +105,13 @@ export const erasureProviders: Provider[] = [
   {
     provide: ErasurePlanner,
     inject: [EVENT_STORE, LOG_TASK_RUNNER],
-    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store, runLogTask }),
+    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store: withForeignEvents(store), runLogTask }),
   },
   {
     provide: LegalHoldService,
     inject: [SETTINGS, EVENT_STORE, ERASURES, RETENTION, Clock],
     useFactory: (settings: Settings, store: EventStore, erasures: AccountErasureService, retention: RetentionService, clock: Clock) =>
-      new LegalHoldService({ store, stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now }, erasures, retention }),
+      new LegalHoldService({ store: withForeignEvents(store), stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now }, erasures, retention }),
   },
 ]
 

@@ -5,7 +5,7 @@ import type { LogTaskRunner } from '#ledger'
 import { addSettingNameToStoreError, openLedger, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
-import type { EventStore } from '#store'
+import { withForeignEvents, type EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { startReadSide } from './read-side/start-read-side.js'
 import { openSigningKey, type SigningKey } from './signing-key.js'
@@ -41,7 +41,7 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
     moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
     removeReadModelFile(dataDir, 'projections')
     const [readSide] = await Promise.all([
-      startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
+      startReadSide({ eventStore, dataDir }, withForeignEvents(store), logger.child({ context: 'read-side' })),
       whileWaiting(),
     ])
     saveLastUsedPrefix(settings)

@@ -1,4 +1,4 @@
-import { bisectStream, readLastOwnEvent, withoutForeignEvents, type EventLog, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, readLastOwnEvent, type EventLog, type EventStore, type RecordedEvent } from '#store'
 import { appendAuditRecord } from '../audit-records.js'
 
 export const checkpointStreamName = 'auditCheckpoints'
@@ -32,7 +32,7 @@ export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 /** Every method can throw `StoreUnavailableError`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
-    const events = withoutForeignEvents(store).readStream(checkpointStreamName, {
+    const events = store.readStream(checkpointStreamName, {
       direction: 'backwards',
       limit,
       ...(from !== undefined && { from }),
@@ -44,7 +44,7 @@ export const openCheckpointStream = (store: EventStore) => {
    * not.
    */
   const findLast = async (test: (checkpoint: SignedCheckpoint) => boolean): Promise<SignedCheckpoint | undefined> => {
-    const firstFailing = await bisectStream(withoutForeignEvents(store), checkpointStreamName, (event) => test(toCheckpoint(event)))
+    const firstFailing = await bisectStream(store, checkpointStreamName, (event) => test(toCheckpoint(event)))
     return firstFailing === 0 ? undefined : (await page(1, firstFailing - 1))[0]
   }
   /** Returns the newest checkpoint that covers at most `size` events. */

@@ -1,4 +1,4 @@
-import { withoutForeignEvents, type EventLog, type EventStore } from '#store'
+import { type EventLog, type EventStore } from '#store'
 import { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
 import { appendAuditRecord } from '../audit-records.js'
 import { collectTrustedKeys, type TrustedKey } from '../notes/rotation.js'
@@ -21,7 +21,7 @@ interface AdoptedKey {
  */
 export const readRegisteredSigningKeys = async (store: EventLog): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
-  for await (const { data, metadata, revision } of withoutForeignEvents(store).readStream(keyStream)) {
+  for await (const { data, metadata, revision } of store.readStream(keyStream)) {
     const parsed = parseNoteVerifier(String(data['vkey']))
     if (!parsed.ok) {
       continue

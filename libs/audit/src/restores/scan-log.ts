@@ -44,7 +44,7 @@ export const scanAuditedStreams = async (
   const gaps = new RevisionGapFinder()
   const deletedStreams = new Set<string>()
   // Unlike `readAll`, a subscription also reports permanently deleted streams, which leave no event behind.
-  for await (const { events, deleted = [], caughtUp } of store.follow({ prefixes: streams })) {
+  for await (const { events, deleted = [], caughtUp } of store.follow({ prefixes: streams, includeForeign: true })) {
     for (const event of events.filter(({ stream }) => isAuditedStream(streams, stream))) {
       gaps.add(event)
       onEvent(event)

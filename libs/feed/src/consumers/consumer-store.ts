@@ -4,7 +4,6 @@ import {
   ConcurrencyExhaustedError,
   AggregateStore,
   appendPastForeignEvents,
-  withoutForeignEvents,
   type EventStore,
   type Json,
   type JsonObject,
@@ -74,7 +73,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
   /** Creates an event for internal bookkeeping. These events are not part of the audit log's Merkle tree. */
   const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
   const readNewestEvents = (name: string, limit: number) =>
-    Array.fromAsync(withoutForeignEvents(store).readStream(streams.progress + name, { direction: 'backwards', limit }))
+    Array.fromAsync(store.readStream(streams.progress + name, { direction: 'backwards', limit }))
 
   /** @param last The data of the last event in the progress stream. It may belong to an earlier consumer with the same name. */
   const toProgress = ({ id, cursor }: ConsumerRegistration, last: JsonObject | undefined): Progress =>

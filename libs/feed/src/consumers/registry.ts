@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { isForeignEvent, type EventLog, type Json, type JsonObject, type RecordedEvent } from '#store'
+import { type EventLog, type Json, type JsonObject, type RecordedEvent } from '#store'
 import { decodeFeedCursor } from '../cursor.js'
 
 /** The maximum number of consumers that can be registered at the same time. */
@@ -34,7 +34,7 @@ export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'cre
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
-  for (const { id, type, data, metadata } of events.filter((event) => !isForeignEvent(event))) {
+  for (const { id, type, data, metadata } of events) {
     const { name, from, cursor, types, target, push, by = null } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered') {
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })

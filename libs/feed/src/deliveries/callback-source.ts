@@ -147,7 +147,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps, target = ''): Del
 const toItems = (event: RecordedEvent, target: string): readonly DeliveryItem<StoredCallback>[] => {
   const evidence = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
   const { request, body, command } = evidence
-  if (event.foreign !== undefined || !request || body === undefined || command === undefined || request.forwardedTo?.includes(target)) {
+  if (!request || body === undefined || command === undefined || request.forwardedTo?.includes(target)) {
     return []
   }
   // The log may contain approval requests (before-hooks) stored by earlier releases. Never resend them, because the target could charge a

@@ -131,7 +131,7 @@ export const createAnomalyListReader = (
       return true
     }
     for await (const event of store.readStream(toRoomStreamName(roomId))) {
-      if (event.foreign === undefined && isFact(event)) {
+      if (isFact(event)) {
         return true
       }
     }

@@ -103,10 +103,7 @@ const findRecentDuplicates = async (
   // allowance for clock skew.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
-  for await (const { id, metadata, foreign } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
-    if (foreign !== undefined) {
-      continue
-    }
+  for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
     missing.delete(id)
     if (missing.size === 0 || Date.parse(String(metadata['recordedAt'])) < since) {
       break

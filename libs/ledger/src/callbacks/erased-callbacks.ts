@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { isForeignEvent, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
+import { readLastOwnEvent, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import { erasureJournalStream } from '../erasure/erasure-journal.js'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallbackEvidence } from '../erasure/rules/stored-callback.js'
@@ -99,16 +99,12 @@ const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> 
 const hasErasedSince = async (store: EventStore, time: string): Promise<boolean> => {
   for await (const event of store.readStream(erasureJournalStream)) {
     // The journal keeps a request only until its erasure has finished.
-    if (!isForeignEvent(event) && event.type === 'ErasureBegun' && ('encrypted' in event.data || 'account' in event.data)) {
+    if (event.type === 'ErasureBegun' && ('encrypted' in event.data || 'account' in event.data)) {
       return true
     }
   }
-  for await (const event of store.readStream(erasuresStream, { direction: 'backwards' })) {
-    if (!isForeignEvent(event)) {
-      return String(event.metadata['recordedAt']) >= time
-    }
-  }
-  return false
+  const lastRecord = await readLastOwnEvent(store, erasuresStream)
+  return lastRecord !== undefined && String(lastRecord.metadata['recordedAt']) >= time
 }
 
 /** Returns true if the callback was stored earlier and then erased. */

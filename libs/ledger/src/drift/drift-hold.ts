@@ -1,4 +1,4 @@
-import { createNonRoomEvent, AggregateStore, isForeignEvent, type EventStore, type JsonObject, type RecordedEvent } from '#store'
+import { createNonRoomEvent, AggregateStore, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 
 const driftStream = 'drift'
@@ -65,7 +65,7 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
   const aggregate = new AggregateStore<DriftScanState>({
     store,
     initialState: () => initialState,
-    evolve: (state, events) => events.filter((event) => !isForeignEvent(event)).reduce(evolve, state),
+    evolve: (state, events) => events.reduce(evolve, state),
   })
   const applyExpiry = (state: DriftScanState): DriftScanState =>
     state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptanceTtlMs

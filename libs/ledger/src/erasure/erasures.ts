@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { getRoomIdOfStream } from '#room'
-import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import { withForeignEvents, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import { erasuresStream } from '../streams.js'
 import { DeliveryPause, type PauseRunner } from './delivery-pause.js'
@@ -346,4 +346,4 @@ export class AccountErasureService {
   }
 }
 
-export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService => new AccountErasureService(deps)
+export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService => new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) })

@@ -2,5 +2,5 @@
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
 export { addSettingNameToStoreError, openLedger } from './open-ledger.js'
-export { openEventLog, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
+export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 export { isLedgerStream, ledgerStreams, nonRoomStreams, stateStreams } from './stream-formats.js'

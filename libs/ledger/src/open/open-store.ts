@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { assertReleaseCanRead, markForeignEvents, withMinimumReleaseChecks, type EventLog, type EventStore } from '#store'
+import { filterForeignEvents, withForeignEvents, assertReleaseCanRead, withMinimumReleaseChecks, type EventLog, type EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
 import {
@@ -57,7 +57,7 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
 const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, onWaiting }: OpenStoreOptions): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
-    const store = markForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
+    const store = filterForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }
   // The driver is slow to load, so import it only when it is needed.
@@ -67,7 +67,7 @@ const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, o
     projections,
     rewritten,
   } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting })
-  const store = withMinimumReleaseChecks(markForeignEvents(serverStore, findEventDefect))
+  const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,
     maskedEvents: { isEmpty: () => rewritten.upTo() < 0n, has: rewritten.isAt },
@@ -83,8 +83,14 @@ const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, o
   }
 }
 
-/** Opens the event log for a worker thread, when this process already has the store open. Throws the same errors as `openStore`. */
+/**
+ * Opens the event log, including foreign events, for a worker thread of a process that already has the store open. Throws the same errors as
+ * `openStore`.
+ */
 export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
   settings.kind === 'sqlite'
-    ? markForeignEvents(openSqliteEventLog(settings.path), findEventDefect)
-    : (await openStore(settings, { logger })).store
+    ? withForeignEvents(openLedgerFile(settings.path))
+    : withForeignEvents((await openStore(settings, { logger })).store)
+
+/** Opens a SQLite ledger without locking or changing it. */
+export const openLedgerFile = (path: string): EventLog => filterForeignEvents(openSqliteEventLog(path), findEventDefect)

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { EventStore, ExpectedRevision, LogBatch, ReadAllOptions, RecordedEvent } from '#store'
+import type { EventStore, ExpectedRevision, LogBatch, RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { withRetry } from './retry.js'
 
@@ -31,30 +31,7 @@ export const createRevisionGapAppender =
     return append(stream, events, firstRevision - 1)
   }
 
-const isRealEvent = ({ type }: RecordedEvent): boolean => type !== placeholderEventType
-
-/**
- * Reads the log and filters out placeholder events. The server counts placeholders toward the limit, so this function reads again if
- * filtering left too few events.
- */
-export async function* readLogWithoutPlaceholders(
-  readLog: (options: ReadAllOptions) => AsyncIterable<RecordedEvent>,
-  options: ReadAllOptions,
-): AsyncGenerator<RecordedEvent> {
-  let { after, limit } = options
-  do {
-    let placeholderCount = 0
-    for await (const event of readLog({ ...options, after, limit })) {
-      after = event.position
-      if (isRealEvent(event)) {
-        yield event
-      } else {
-        placeholderCount += 1
-      }
-    }
-    limit = limit === undefined ? 0 : placeholderCount
-  } while (limit > 0)
-}
+export const isRealEvent = ({ type }: RecordedEvent): boolean => type !== placeholderEventType
 
 export async function* skipPlaceholdersInBatches(batches: AsyncIterable<LogBatch>): AsyncGenerator<LogBatch> {
   for await (const batch of batches) {

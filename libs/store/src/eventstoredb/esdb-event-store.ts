@@ -1,5 +1,5 @@
-import { assertAppendable, StoreUnavailableError, CacheInvalidation, type EventStore, type EventToAppend } from '#store'
-import { createRevisionGapAppender, skipPlaceholdersInBatches, readLogWithoutPlaceholders } from './append-after-gap.js'
+import { assertAppendable, readMatchingFromLog, StoreUnavailableError, CacheInvalidation, type EventStore, type EventToAppend } from '#store'
+import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import { createStreamInspector } from './inspect-stream.js'
@@ -78,7 +78,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head, nam
     readStream: (stream, options = {}) => reader.stream(stream, options),
     readAll: async function* (options = {}) {
       const endPosition = await reader.head()
-      yield* readLogWithoutPlaceholders((range) => reader.log(range, endPosition), options)
+      yield* readMatchingFromLog((range) => reader.log(range, endPosition), options, isRealEvent)
     },
     follow: (options = {}) =>
       skipPlaceholdersInBatches(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),

@@ -4,7 +4,7 @@ import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
 import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type AccountErasureService, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
-import { readLastOwnEvent, type EventStore } from '#store'
+import { withForeignEvents, readLastOwnEvent, type EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ERASURES } from '../../erasure/tokens.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
@@ -82,7 +82,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     }
 
     const origin = this.signingKey.verifier.name
-    const source = { store: this.store, log: this.auditLog }
+    const source = { store: withForeignEvents(this.store), log: this.auditLog }
     const selection = {
       subjectEventIds: subject === undefined ? undefined : await this.erasurePlanner.listEventIds(subject),
       filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
@@ -136,7 +136,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
    */
   private async isKnownRoom(roomId: string, restores: readonly RestoreRecord[]): Promise<boolean> {
     const roomStream = toRoomStreamName(roomId)
-    const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1 }))
+    const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1, includeForeign: true }))
     const missingEvents = [...(this.checkpoints.listMissingEvents() ?? []), ...restores.flatMap((restore) => restore.missingEvents)]
     return events.length > 0 || missingEvents.some(({ stream }) => stream === roomStream)
   }
