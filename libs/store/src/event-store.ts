@@ -115,8 +115,103 @@ export interface StreamInspection {
   readonly firstRevision: number
 }
 
+/** The capability of a server on which an administrator can hide, delete, or protect streams. See `canHideEvents`. */
+export interface StreamRestrictions {
+  /** Returns true if the last read of the stream found it permanently deleted. */
+  readonly isDeleted: (stream: string) => boolean
+
+  /**
+   * Returns a value that changes whenever the server may have run a scavenge, which removes deleted and truncated events from the log.
+   * Returns undefined if no scavenge has run.
+   */
+  readonly lastScavenge: () => Promise<string | undefined>
+
+  /**
+   * Checks whether the server hides a stream's events or restricts access to them. Does not write anything.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly inspectStream: (stream: string) => Promise<StreamInspection>
+
+  /**
+   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, or a soft delete.
+   */
+  readonly listConfiguredStreams: (prefixes: readonly string[]) => Promise<readonly string[]>
+}
+
+/** The capability of a server that other instances write to as well. See `isSharedStore`. */
+export interface SharedAccess {
+  /**
+   * Loads the rewrites that other processes have made, and applies them to all later reads.
+   *
+   * @returns The position of the last rewrite, or -1n if there is none. A subscriber that has passed this position has been notified of
+   * every rewrite.
+   * @throws StoreUnavailableError
+   */
+  readonly syncRewrites: () => Promise<bigint>
+
+  /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */
+  readonly wakeFollowers: () => void
+}
+
+/** The capability of a local file that only this process writes to. */
+export interface ExclusiveAccess {
+  /**
+   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually an in-memory lookup.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly revisionOf: (stream: string) => number
+
+  /** Checks whether the stream contains an event with this ID. */
+  readonly hasEvent: (stream: string, id: string) => boolean
+
+  /**
+   * Delays appends to a stream until the result is disposed. In the meantime, `rewrite` can move the stream in several calls, oldest events
+   * first.
+   */
+  readonly lockStream: (stream: string) => Disposable
+
+  /**
+   * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime.
+   *
+   * @throws StoreUnavailableError in which case nothing has changed
+   */
+  readonly compact: () => Promise<void>
+}
+
+/** The capability to change or copy recorded history, for erasure, retention, and migration. */
+export interface HistoryEditing {
+  /**
+   * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. The
+   * change is atomic, and can block other work, so pass few events.
+   *
+   * The last event in the log cannot be rewritten.
+   *
+   * @returns false if another process rewrote one of the events after it was read, or if a stream that would move has received
+   * a newer event. Nothing is changed in that case.
+   * @throws StoreUnavailableError in which case the events may or may not have been rewritten
+   */
+  readonly rewrite: (events: readonly EventReplacement[]) => Promise<boolean>
+
+  /**
+   * Appends events starting at `firstRevision`, and skips any unused revisions before it. The `migrate` command uses this to copy a stream
+   * whose earlier events were scavenged. Revisions must be preserved, because they are hashed into the audit log's Merkle tree. For the
+   * same reason, an event is stored even if the stream already has its ID. No other writer may append to the stream during the call.
+   *
+   * @param lastRevision The revision of the stream's last event, or -1 if the stream is empty.
+   * @throws the same errors as `append`
+   */
+  readonly appendAfterGap: (
+    stream: string,
+    events: readonly EventToAppend[],
+    lastRevision: number,
+    firstRevision: number,
+  ) => Promise<AppendResult>
+}
+
 /** The read-only part of an event store. Read models need only this interface. */
-export interface EventLog {
+export interface EventLog extends Partial<StreamRestrictions>, Partial<SharedAccess> {
   /** The name of the storage engine, for logs and test output. */
   readonly engine: string
 
@@ -138,59 +233,25 @@ export interface EventLog {
    */
   follow(options?: FollowOptions): AsyncIterable<LogBatch>
 
-  /** Makes all subscriptions read new events now, instead of waiting for a larger batch. Absent if this store never delays events. */
-  readonly wakeFollowers?: () => void
-
   /** Returns the position of the last event in the log, or -1n if the log is empty. */
   head(): Promise<bigint>
 
   /** Returns the newest event across all streams whose name starts with one of the prefixes. It may be a foreign event. */
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
-  /** Checks whether the stream contains an event with this ID. Absent if the store would have to read the whole stream to find out. */
-  hasEvent?(stream: string, id: string): boolean
-
-  /** Returns true if the last read of the stream found it permanently deleted. Absent if the store never deletes streams. */
-  isDeleted?(stream: string): boolean
-
-  /**
-   * Returns a value that changes whenever the server may have run a scavenge, which removes deleted and truncated events from the log.
-   * Returns undefined if no scavenge has run. Absent if the store never removes events.
-   */
-  readonly lastScavenge?: () => Promise<string | undefined>
-
-  /**
-   * Checks whether the server hides a stream's events or restricts access to them. Does not write anything. Absent if the store never
-   * restricts streams.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly inspectStream?: (stream: string) => Promise<StreamInspection>
-
-  /**
-   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, or a soft delete. Absent if the store has no
-   * per-stream settings.
-   */
-  readonly listConfiguredStreams?: (prefixes: readonly string[]) => Promise<readonly string[]>
-
   close(): Promise<void>
 }
 
-/** The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`). */
-export interface EventStore extends EventLog {
+/**
+ * The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`), and implements each capability
+ * completely or not at all.
+ */
+export interface EventStore extends EventLog, Partial<ExclusiveAccess>, Partial<HistoryEditing> {
   /**
    * True if the store always detects a duplicate event ID when the expected revision is `any`. EventStoreDB detects such a duplicate only
    * while the ID is in its in-memory cache. With a specific expected revision, it always detects duplicates.
    */
   readonly alwaysDeduplicates: boolean
-
-  /**
-   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually an in-memory lookup. Absent if other
-   * processes may write to the store, because the revision can then be found only by reading the stream.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly revisionOf?: (stream: string) => number
 
   /**
    * Appends all events or none. The events are durable when the promise resolves.
@@ -206,56 +267,6 @@ export interface EventStore extends EventLog {
   append(stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult>
 
   /**
-   * Appends events starting at `firstRevision`, and skips any unused revisions before it. The `migrate` command uses this to copy a stream
-   * whose earlier events were scavenged. Revisions must be preserved, because they are hashed into the audit log's Merkle tree. For the
-   * same reason, an event is stored even if the stream already has its ID. No other writer may append to the stream during the call.
-   *
-   * @param lastRevision The revision of the stream's last event, or -1 if the stream is empty.
-   * @throws the same errors as `append`
-   */
-  readonly appendAfterGap?: (
-    stream: string,
-    events: readonly EventToAppend[],
-    lastRevision: number,
-    firstRevision: number,
-  ) => Promise<AppendResult>
-
-  /**
-   * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. The
-   * change is atomic, and can block other work, so pass few events.
-   *
-   * The last event in the log cannot be rewritten. Absent if the store cannot change events.
-   *
-   * @returns false if another process rewrote one of the events after it was read, or if a stream that would move has received
-   * a newer event. Nothing is changed in that case.
-   * @throws StoreUnavailableError in which case the events may or may not have been rewritten
-   */
-  readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
-
-  /**
-   * Delays appends to a stream until the result is disposed. In the meantime, `rewrite` can move the stream in several calls, oldest events
-   * first. Absent if other processes may write to the store.
-   */
-  readonly lockStream?: (stream: string) => Disposable
-
-  /**
-   * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.
-   *
-   * @returns The position of the last rewrite, or -1n if there is none. A subscriber that has passed this position has been notified of
-   * every rewrite.
-   * @throws StoreUnavailableError
-   */
-  readonly syncRewrites?: () => Promise<bigint>
-
-  /**
-   * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime. Absent if the store does not
-   * control the disk.
-   *
-   * @throws StoreUnavailableError in which case nothing has changed
-   */
-  readonly compact?: () => Promise<void>
-
-  /**
    * Checks that an append would succeed now. Makes a test write, unless an append succeeded recently. Repeated checks do not increase the
    * size of the store.
    *
@@ -263,6 +274,10 @@ export interface EventStore extends EventLog {
    */
   assertWritable(): Promise<void>
 }
+
+export const canHideEvents = <Log extends EventLog>(log: Log): log is Log & StreamRestrictions => log.inspectStream !== undefined
+
+export const isSharedStore = <Log extends EventLog>(log: Log): log is Log & SharedAccess => log.syncRewrites !== undefined
 
 /** The store is unreachable or cannot write. Clients get a 503 response. */
 export class StoreUnavailableError extends Error {

@@ -13,7 +13,7 @@ import {
 import { Inbox } from '#ledger/inbox'
 import type { CallbackReader } from '#live-engine'
 import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { canHideEvents, type EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
@@ -43,7 +43,7 @@ export const callbackProviders: Provider[] = [
         read,
         now: clock.now,
         sdkAppId: live.sdkAppId,
-        hiddenEvents: store.inspectStream && createHiddenEventLookup(roomIndex, auditLog),
+        hiddenEvents: canHideEvents(store) ? createHiddenEventLookup(roomIndex, auditLog) : undefined,
         onAccessDenied: (stream) =>
           logger.error(
             { context: 'callbacks', stream },

@@ -5,7 +5,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
-import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
 import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -69,7 +69,7 @@ export class ErasureSync {
   }
 
   get isEnabled(): boolean {
-    return this.store.syncRewrites !== undefined
+    return isSharedStore(this.store)
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
 import type { JournalEntry } from './erasure-journal.js'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { LogTaskRunner } from './log-tasks.js'
@@ -118,7 +118,7 @@ export class RewriteRunner {
   async resume(): Promise<void> {
     await this.withLock(() => this.finishUnfinished())
     this.compactInBackground()
-    if (this.#deps.store.syncRewrites) {
+    if (isSharedStore(this.#deps.store)) {
       this.#watchForAbandonedWork()
     }
   }

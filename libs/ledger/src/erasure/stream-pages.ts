@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import { livesEmptiedEventType } from '#room'
-import { readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
+import { canHideEvents, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
 import { isOwnEvent } from './own-events.js'
 import { getCallbackEvidence } from './rules/stored-callback.js'
 
@@ -52,14 +52,13 @@ const ignoreAccessDenied = (error: unknown): EventPage => {
 
 /** Yields at least the given revisions, in order. No stream read stays open while the caller works. */
 async function* readIncludingHidden(log: EventLog, stream: string, revisions?: readonly number[]): AsyncGenerator<RecordedEvent> {
-  const canHideEvents = log.isDeleted !== undefined
   let last: RecordedEvent | undefined
   for (const read of planReads(revisions)) {
     // A stream with missing revisions can be ahead of the planned read.
     const from = Math.max(read.from, (last?.revision ?? -1) + 1)
     const events = await Array.fromAsync(log.readStream(stream, { from, limit: read.limit })).catch(ignoreAccessDenied)
     const hasGap = events.length === 0 ? !last : events.at(-1)!.revision !== from + events.length - 1
-    if (canHideEvents && hasGap) {
+    if (canHideEvents(log) && hasGap) {
       yield* readStreamFromLog(log, stream, last?.position)
       return
     }

@@ -87,7 +87,7 @@ export const withLocalFallback = (server: Projections, { local, isOutdated, isFa
     },
     status: async () => (await server.status()).map(addDamage),
     readEmittedFor: async (stream, events) => {
-      const facts = events.filter((event) => event.foreign === undefined && isFact(event))
+      const facts = events.filter(isFact)
       if (isOutdated(stream)) {
         return local.readEmittedFor(stream, facts)
       }
