@@ -42,6 +42,7 @@ export interface Targets {
   readonly rate?: Target
   readonly p50?: Target
   readonly p99?: Target
+  readonly cpuMs?: Target
 }
 
 /** Summarizes the callback rounds of the service and its baseline. */
@@ -67,6 +68,6 @@ export const compareCallbacks = (
     createMeasurement('callbacks per second', '/s', ({ rate }) => rate, targets.rate),
     createMeasurement('p50', 'ms', ({ p50 }) => p50, targets.p50),
     createMeasurement('p99', 'ms', ({ p99 }) => p99, targets.p99),
-    createMeasurement('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs),
+    createMeasurement('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs, targets.cpuMs),
   ]
 }

@@ -110,8 +110,8 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
           if (event.position > upTo) {
             break
           }
-            addToTallies(tallies, event)
-            count += Number(matchingTypes.has(event.type))
+          addToTallies(tallies, event)
+          count += Number(matchingTypes.has(event.type))
           scanned += 1
           remainingBudget -= 1
           const isOverBudget = scanned >= minScanned && (remainingBudget <= 0 || performance.now() >= deadline)

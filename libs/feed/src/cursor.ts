@@ -123,9 +123,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     if (timeIndexStream === undefined) {
       return -1
     }
-    return (
-      (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
-    )
+    return (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
   }
   const getMarkerPosition = async (marker: number): Promise<bigint> => {
     if (timeIndexStream === undefined || marker < 0) {

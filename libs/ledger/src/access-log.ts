@@ -95,10 +95,7 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
   const earliest = from === undefined ? -Infinity : Date.parse(from) - maxClockSkewMs
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
   const end =
-    before ??
-    (latest === undefined
-      ? undefined
-      : await bisectStream(store, accessLogStream, (event) => recordedAtMsOf(event) < latest))
+    before ?? (latest === undefined ? undefined : await bisectStream(store, accessLogStream, (event) => recordedAtMsOf(event) < latest))
   if (end === 0) {
     return
   }

@@ -11,7 +11,10 @@ import { isForeignEvent, readOwnEvents } from './skip-foreign-events.js'
  *
  * @param findDefect Returns the reason why the event could not have come from the ledger, or undefined if the event is valid.
  */
-export const filterForeignEvents = <Store extends EventLog>(store: Store, findDefect: (event: RecordedEvent) => string | undefined): Store => {
+export const filterForeignEvents = <Store extends EventLog>(
+  store: Store,
+  findDefect: (event: RecordedEvent) => string | undefined,
+): Store => {
   const marked = markForeignEvents(store, findDefect)
   const isOwn = (event: RecordedEvent): boolean => findDefect(event) === undefined
 
@@ -22,8 +25,10 @@ export const filterForeignEvents = <Store extends EventLog>(store: Store, findDe
   }
 
   const reads: Pick<EventLog, 'readStream' | 'readAll' | 'follow'> = {
-    readStream: (stream, options = {}) => (options.includeForeign ? marked.readStream(stream, options) : readOwnEvents(store, stream, options, isOwn)),
-    readAll: (options = {}) => (options.includeForeign ? marked.readAll(options) : readMatchingFromLog((range) => store.readAll(range), options, isOwn)),
+    readStream: (stream, options = {}) =>
+      options.includeForeign ? marked.readStream(stream, options) : readOwnEvents(store, stream, options, isOwn),
+    readAll: (options = {}) =>
+      options.includeForeign ? marked.readAll(options) : readMatchingFromLog((range) => store.readAll(range), options, isOwn),
     follow: (options = {}) => (options.includeForeign ? marked.follow(options) : followOwnEvents(options)),
   }
   return { ...marked, ...reads }

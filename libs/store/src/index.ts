@@ -26,7 +26,15 @@ export { StreamCache, type CacheSource } from './stream-cache.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
 export type * from './event.js'
-export { canHideEvents, isSharedStore, LogReplacedError, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, UnreadableLedgerError } from './event-store.js'
+export {
+  canHideEvents,
+  isSharedStore,
+  LogReplacedError,
+  StoreUnavailableError,
+  StreamAccessDeniedError,
+  StreamDeleted,
+  UnreadableLedgerError,
+} from './event-store.js'
 export type * from './event-store.js'
 export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './follow-log.js'
 export type { VersionedState } from './aggregate.js'

@@ -21,7 +21,12 @@ export const readFirstOwnEvent = async (store: StreamReader, stream: string): Pr
 export const readLastOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
   (await Array.fromAsync(readOwnEvents(store, stream, { direction: 'backwards', limit: 1 })))[0]
 
-export async function* readOwnEvents(store: StreamReader, stream: string, options: ReadStreamOptions, isOwn = (event: RecordedEvent): boolean => !isForeignEvent(event)): AsyncGenerator<RecordedEvent> {
+export async function* readOwnEvents(
+  store: StreamReader,
+  stream: string,
+  options: ReadStreamOptions,
+  isOwn = (event: RecordedEvent): boolean => !isForeignEvent(event),
+): AsyncGenerator<RecordedEvent> {
   const step = options.direction === 'backwards' ? -1 : 1
   let remaining = options.limit ?? Infinity
   let page = options

@@ -12,7 +12,11 @@ async function* createEveryMix() {
   for (let mask = 0; mask < 2 ** revisions.length; mask += 1) {
     const isOwn = (revision: number): boolean => (mask & (1 << revision)) === 0
     const store = filterForeignEvents(createMemoryStore(), ({ revision }) => (isOwn(revision) ? undefined : 'not ours'))
-    await appendOk(store, 's', revisions.map(() => numberedEvent(1)))
+    await appendOk(
+      store,
+      's',
+      revisions.map(() => numberedEvent(1)),
+    )
     yield { store, own: revisions.filter(isOwn) }
   }
 }

@@ -12,6 +12,7 @@ const noTimeLimit = { seconds: 600 }
 /**
  * Measures owner changes on a real EventStoreDB, for rooms that the instance has not cached. The rooms are created first, the service is
  * restarted, and each room then gets one callback. The baseline is Fastify with the bare client, which knows every stream's revision.
+ * The target is on CPU time, because the rate also depends on how much CPU the server gets.
  */
 export const measureCacheMisses = async (bench: Bench): Promise<readonly Measurement[]> => {
   const server = process.env['TEST_EVENTSTORE_URL']
@@ -48,9 +49,7 @@ export const measureCacheMisses = async (bench: Bench): Promise<readonly Measure
       fastify: () => service.caughtUp().then(() => service.whileSuspended(() => sendToFastify(load))),
     })
     const baseline = { name: 'Fastify + bare client', loads: loads.fastify }
-    measurements.push(
-      ...compareCallbacks(`Uncached rooms, ${connections} connections`, loads.service, baseline, { rate: { atLeast: 0.6 } }),
-    )
+    measurements.push(...compareCallbacks(`Uncached rooms, ${connections} connections`, loads.service, baseline, { cpuMs: { atMost: 3 } }))
   }
   return measurements
 }

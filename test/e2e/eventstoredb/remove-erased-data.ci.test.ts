@@ -24,7 +24,12 @@ const startServer = async (data: string) => {
     const readLog = () => Buffer.concat(double.log.records.flatMap((record) => [Buffer.from(record.stream), record.data, record.metadata]))
     return { url: double.url, containsAccount: () => readLog().includes(account) }
   }
-  const server = createKillableServer({ command, killCommand: process.env['TEST_EVENTSTORE_KILL_COMMAND'], port: await findFreePort(), data })
+  const server = createKillableServer({
+    command,
+    killCommand: process.env['TEST_EVENTSTORE_KILL_COMMAND'],
+    port: await findFreePort(),
+    data,
+  })
   onTestFinished(() => server.kill())
   await server.start()
   return { url: server.url, containsAccount: () => findFilesContaining(data, account).length > 0 }
@@ -35,7 +40,12 @@ it('removes an erased account from disk by the documented procedure, and misses 
   onTestFinished(() => rm(directory, { recursive: true }))
   const [oldServer, newServer] = await Promise.all([startServer(join(directory, 'old')), startServer(join(directory, 'new'))])
   const callApi = createApiCaller((await writeKey(directory)).secret)
-  const buildEnv = (name: string, url: string) => ({ ...buildTestSettings(directory), DATA_DIR: join(directory, name), EVENT_STORE_URL: url, LOG_LEVEL: 'fatal' })
+  const buildEnv = (name: string, url: string) => ({
+    ...buildTestSettings(directory),
+    DATA_DIR: join(directory, name),
+    EVENT_STORE_URL: url,
+    LOG_LEVEL: 'fatal',
+  })
   const runDoctor = async (url: string) => (await callProgram(['doctor'], buildEnv('a', url), directory)).stdout
   const migrate = () => callProgram(['migrate', '--from', oldServer.url, '--to', newServer.url], {}, directory)
 
@@ -80,9 +90,11 @@ it('removes an erased account from disk by the documented procedure, and misses 
 
   expect(new Set(await Promise.all(responses))).toEqual(new Set([200]))
   await expect.poll(() => readServerEvents(newServer.url, 'room-load'), { interval: 500 }).toHaveLength(responses.length - 2)
-  for (const [name, { url }] of instances) {
+  for (const [name, { url, stop }] of instances) {
     await expect.poll(async () => (await callApi(`${url}/v1/rooms?owner=ben&count=true`, 'GET')).body.total).toBe(responses.length - 2)
     expect((await callApi(`${url}/v1/rooms/live_erased:1`, 'GET')).body.owner).toBe('erased:1')
+    instances.delete(name)
+    await stop()
     expect(findFilesContaining(join(directory, name), account)).toEqual([])
   }
   expect(newServer.containsAccount()).toBe(false)

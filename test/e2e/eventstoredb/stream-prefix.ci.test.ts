@@ -59,7 +59,10 @@ describe('two prefixed ledgers and a hotel application on one server', () => {
 
   it('run their own projections on the server', async () => {
     for (const prefix of [prodPrefix, stagingPrefix]) {
-      expect(await hotel.getProjectionStatus(`${prefix}.room-history`)).toMatchObject({ status: expect.stringMatching(/^Running/), stateReason: '' })
+      expect(await hotel.getProjectionStatus(`${prefix}.room-history`)).toMatchObject({
+        status: expect.stringMatching(/^Running/),
+        stateReason: '',
+      })
       await expect.poll(() => prod.store.events(`${prefix}.roomHistory-102`)).toHaveLength(2)
       await expect.poll(() => prod.store.events(`${prefix}.ownerTrail-102`)).toMatchObject([{ data: { to: 'annabelle' } }, {}])
     }

@@ -42,7 +42,9 @@ export const migrateLog = async (
   // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () =>
-    selectEvents(target.readAll({ prefixes: [...comparedPrefixes], includeForeign: true }), (stream) => comparedPrefixes.has(getStreamPrefix(stream)))
+    selectEvents(target.readAll({ prefixes: [...comparedPrefixes], includeForeign: true }), (stream) =>
+      comparedPrefixes.has(getStreamPrefix(stream)),
+    )
 
   const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target with the source', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),

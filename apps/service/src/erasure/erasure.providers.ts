@@ -111,7 +111,12 @@ export const erasureProviders: Provider[] = [
     provide: LegalHoldService,
     inject: [SETTINGS, EVENT_STORE, ERASURES, RETENTION, Clock],
     useFactory: (settings: Settings, store: EventStore, erasures: AccountErasureService, retention: RetentionService, clock: Clock) =>
-      new LegalHoldService({ store: withForeignEvents(store), stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now }, erasures, retention }),
+      new LegalHoldService({
+        store: withForeignEvents(store),
+        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        erasures,
+        retention,
+      }),
   },
 ]
 

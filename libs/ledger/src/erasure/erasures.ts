@@ -346,4 +346,5 @@ export class AccountErasureService {
   }
 }
 
-export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService => new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) })
+export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService =>
+  new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) })

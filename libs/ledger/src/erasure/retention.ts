@@ -96,7 +96,8 @@ export const createRetentionService = (deps: RetentionDeps) => {
     const work: RewriteWork[] = []
     for (const { batch, emptied, recordedCount } of await inspectBatches(store, await journal.listPendingBatches())) {
       const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
-      const mayBeRunning = !isOwnBatch && isSharedStore(store) && Date.parse(stamp.now()) - Date.parse(batch.requestedAt) < maxIdleBatchAgeMs
+      const mayBeRunning =
+        !isOwnBatch && isSharedStore(store) && Date.parse(stamp.now()) - Date.parse(batch.requestedAt) < maxIdleBatchAgeMs
       // Releases up to 2093a91 did not mark their batches as finished, so a batch whose events all have records is complete.
       if (emptied.length > recordedCount || (emptied.length > 0 && (isOwnBatch || batch.longRoom))) {
         const step: BatchStep = async (context) => {

@@ -1,5 +1,12 @@
 import type { Logger } from 'pino'
-import { filterForeignEvents, withForeignEvents, assertReleaseCanRead, withMinimumReleaseChecks, type EventLog, type EventStore } from '#store'
+import {
+  filterForeignEvents,
+  withForeignEvents,
+  assertReleaseCanRead,
+  withMinimumReleaseChecks,
+  type EventLog,
+  type EventStore,
+} from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
 import {

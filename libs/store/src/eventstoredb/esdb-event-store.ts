@@ -1,4 +1,11 @@
-import { assertAppendable, readMatchingFromLog, StoreUnavailableError, CacheInvalidation, type EventStore, type EventToAppend } from '#store'
+import {
+  assertAppendable,
+  readMatchingFromLog,
+  StoreUnavailableError,
+  CacheInvalidation,
+  type EventStore,
+  type EventToAppend,
+} from '#store'
 import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'

@@ -1,5 +1,15 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { type ExclusiveAccess, followLog, CacheInvalidation, type EventLog, type LogBatch, type LogGrowthSignal, type ReadAllOptions, type ReadStreamOptions, type RecordedEvent } from '#store'
+import {
+  type ExclusiveAccess,
+  followLog,
+  CacheInvalidation,
+  type EventLog,
+  type LogBatch,
+  type LogGrowthSignal,
+  type ReadAllOptions,
+  type ReadStreamOptions,
+  type RecordedEvent,
+} from '#store'
 import type { SqliteLogReader } from './read-log.js'
 
 /**
@@ -7,7 +17,11 @@ import type { SqliteLogReader } from './read-log.js'
  *
  * @param closing Ends all subscriptions when it aborts.
  */
-export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> & Pick<ExclusiveAccess, 'hasEvent'> => ({
+export const createPagedEventLog = (
+  reader: SqliteLogReader,
+  growth: LogGrowthSignal,
+  closing: AbortSignal,
+): Omit<EventLog, 'close'> & Pick<ExclusiveAccess, 'hasEvent'> => ({
   engine: 'sqlite',
   invalidation: new CacheInvalidation(),
   readStream: (stream, options = {}) => readStreamPages(reader, stream, options),

@@ -26,7 +26,7 @@ it('reports a truncation, and appends after it, if the settings of the stream hi
   const store = await doubles.openStore(await doubles.start())
   await appendOk(store, 's-1', [numberedEvent(0), numberedEvent(1)])
   await appendOk(store, '$$s-1', [numberedEvent(0, { type: '$metadata', data: { $tb: 2 } })])
-  const onTruncated = vi.fn()
+  const onTruncated = vi.fn<() => void>()
   const aggregates = new AggregateStore({ store, initialState: () => 0, evolve: () => 0, onTruncated })
   await aggregates.handle('s-1', () => ({ events: [numberedEvent(2)], result: undefined }))
   expect(onTruncated).toHaveBeenCalledExactlyOnceWith('s-1', 2)
