@@ -34,7 +34,7 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   const simulateClient = (action: object) => sendAndDrain(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
 
   await Promise.all(rooms.map((room) => sendCommand('POST', '', { ...room, reason: 'demo' })))
-  await sendCommand('PATCH', `/${exampleRoomId}`, { notice: 'On air at seven', category: [1, 4], reason: 'demo' })
+  await sendCommand('PATCH', `/${exampleRoomId}`, { category: [1, 4], reason: 'demo' })
   await sendCommand('PUT', `/${exampleRoomId}/owner`, { newOwner: 'ben', reason: 'anna is on holiday' })
   await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'rename', roomName: 'Karaoke all night' })
   await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'transferOwner', newOwner: 'carla' })

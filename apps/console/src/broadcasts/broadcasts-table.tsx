@@ -42,6 +42,33 @@ const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readon
   )
 }
 
+const maxListedOwners = 3
+
+/** Lists a broadcast's last owners. The room's page has the full list. */
+const OwnersCell = ({ broadcast: { owners, roomId, life } }: { readonly broadcast: Broadcast }) => {
+  const { duration, trail } = useUiStrings()
+  if (owners.length <= 1) {
+    return <OwnerLink account={owners[0]?.account ?? null} />
+  }
+  return (
+    <>
+      {owners.length > maxListedOwners && (
+        <span className="line quiet">
+          <RoomLink roomId={roomId} life={life}>
+            {trail.earlierOwners(owners.length - maxListedOwners)}
+          </RoomLink>
+        </span>
+      )}
+      {owners.slice(-maxListedOwners).map(({ account, since, seconds }) => (
+        <span key={`${since} ${account}`} className="owner-period">
+          <OwnerLink account={account} />
+          {seconds !== null && <span className="quiet range"> {duration(seconds)}</span>}
+        </span>
+      ))}
+    </>
+  )
+}
+
 const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
 interface BroadcastsTableProps {
@@ -81,8 +108,14 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
       }
       const note = countsForOtherOwner ? texts.countsToward(longestOwner) : texts.countsTowardEndDay
       return (
-        <span className="quiet">
-          (<Quantity value={value} />){name === 'totalViewers' && <span className="line small">{note}</span>}
+        <span className="quiet" title={note}>
+          (<Quantity value={value} />)
+          {name === 'totalViewers' && (
+            <span className="line quiet">
+              {texts.notCounted}
+              <span className="visually-hidden">: {note}</span>
+            </span>
+          )}
         </span>
       )
     },
@@ -138,17 +171,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
     {
       title: fields.owner,
       className: 'account',
-      cell: ({ owners }) =>
-        owners.length === 0 ? (
-          <OwnerLink account={null} />
-        ) : (
-          owners.map(({ account, since, seconds }) => (
-            <span key={`${since} ${account}`} className="line">
-              <OwnerLink account={account} />
-              {owners.length > 1 && seconds !== null && <span className="quiet small owner-duration"> {duration(seconds)}</span>}
-            </span>
-          ))
-        ),
+      cell: (broadcast) => <OwnersCell broadcast={broadcast} />,
     },
     statisticColumn(fields.totalViewers, 'totalViewers', '-viewers'),
     { ...statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'), className: 'number secondary extra' },

@@ -41,7 +41,7 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
   const bars = lastHour.map((minute) => ({
     key: minute.at,
     value: countCallbacks(minute),
-    label: formatMinute(minute.at).replace(' UTC', ''),
+    label: formatMinute(minute.at).replace(/ UTC.*/, ''),
     tooltip: `${formatMinute(minute.at)}: ${countCallbacks(minute)}. ${texts.maxDelay}: ${formatDelay(minute)}`,
     isHighlighted: isSlow(minute),
   }))

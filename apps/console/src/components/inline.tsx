@@ -51,7 +51,7 @@ interface RoomLinkProps {
 export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
   <Id value={roomId}>
     <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }} title={name ? `${name}\n${roomId}` : roomId}>
-      {name === undefined ? children : <strong>{name || roomId}</strong>}
+      {name === undefined ? children : <strong dir="auto">{name || roomId}</strong>}
       {name && <span className="quiet room-id"> {roomId}</span>}
     </Link>
   </Id>

@@ -108,6 +108,10 @@ export const useEventDescriptions = () => {
       case 'RequestAccepted':
       case 'RequestUnresolved':
       case 'SubjectErased':
+      case 'SeatsChanged':
+      case 'PresenceChanged':
+      case 'LegalHoldPlaced':
+      case 'LegalHoldReleased':
         return texts[type]
       default:
         return texts.other(type)

@@ -56,6 +56,7 @@ export const broadcastsPageTexts = {
     atLeast: ['at least', '至少'],
     /** The suffix in "10 min of 25 min", shown if only part of a broadcast is counted. `total` is the broadcast's full duration. */
     ofTotal: (total: string) => [`of\u00A0${total}`, `全程\u00A0${total}`],
+    notCounted: ['not counted', '未计入'],
     countsToward: (owner: string | null) => [
       `counts toward ${owner ?? 'an unknown owner'}`,
       `计入${owner === null ? '未知房主' : ` ${owner}`}`,

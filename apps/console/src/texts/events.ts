@@ -15,6 +15,7 @@ export const eventsPageTexts = {
     RequestAccepted: ['Accepted by the vendor', '服务商已接受'],
     RequestRejected: ['Request rejected', '请求被拒绝'],
     RequestUnresolved: ['Outcome unknown', '结果未知'],
+    SubjectErased: ['Account erased', '账号已抹除'],
   },
   event: {
     occurred: ['Occurred', '发生时间'],
@@ -83,6 +84,10 @@ export const eventsPageTexts = {
       '服务商没有明确响应，请求的结果未知。',
     ],
     SubjectErased: ['An account was erased from this room’s events.', '已从此房间的事件中抹除一个账号。'],
+    SeatsChanged: ['Someone took or left a seat.', '有人上麦或下麦。'],
+    PresenceChanged: ['A host or co-host went online or offline.', '主播或连麦嘉宾上线或离线。'],
+    LegalHoldPlaced: ['A legal hold was placed.', '设置了一项法律保全。'],
+    LegalHoldReleased: ['A legal hold was released.', '解除了一项法律保全。'],
     other: (type: string) => [`The ledger recorded an event of type ${type}.`, `账本记录了一个 ${type} 类型的事件。`],
   },
   importedDetail: [
