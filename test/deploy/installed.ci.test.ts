@@ -141,6 +141,8 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
   })
 
   it('turns off the install-time telemetry of its dependencies', async () => {
+    // Install scripts run before npm writes this cache, which omits custom fields.
+    await rm(join(directory, 'node_modules/.package-lock.json'))
     // @scarf/scarf runs this command, and stays silent if any package above it has this setting.
     const tree = JSON.parse(await run(systemPath, directory, 'npm', 'ls', '@scarf/scarf', '--json', '--long'))
 
