@@ -1,4 +1,4 @@
-import { cp, mkdtemp } from 'node:fs/promises'
+import { cp, mkdtemp, open } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { startChild, type BenchProcess } from './child.js'
 import { startGenerator, type Generator } from './generator/index.js'
@@ -71,6 +71,9 @@ export const createBench = ({ directory, ledgers, isQuick, rounds, events, relea
         const copy = await createDirectory('copy')
         // Preserve timestamps, because the service treats a file with a different modification time as altered.
         await cp(original, copy, { recursive: true, preserveTimestamps: true })
+        // Otherwise, the service's first sync would wait for the whole copy to reach the disk.
+        await using storeFile = await open(join(copy, 'room-ledger.db'), 'r+')
+        await storeFile.sync()
         return copy
       },
       seconds: isQuick ? 1 : 3,

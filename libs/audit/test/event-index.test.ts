@@ -33,13 +33,15 @@ describe('the event index', () => {
     const fields = {
       account: fc.constantFrom('account-1', 'account-7', 'nobody'),
       types: fc.subarray(['OwnerChanged', 'RoomUpdated']),
+      streams: fc.subarray(['room-1', 'room-2']),
       from: time,
       to: time,
       eventIds: fc.constantFrom(2, 300).map((step) => events.filter((_, n) => n % step === 0).map(({ id }) => id)),
     }
     const queryLists = fc.array(fc.record(fields, { requiredKeys: [] }), { minLength: 1, maxLength: 3 })
-    const matches = ({ id, type, data, metadata }, { account, types, from = '', to = '~', eventIds }) =>
+    const matches = ({ id, stream, type, data, metadata }, { streams: names, account, types, from = '', to = '~', eventIds }) =>
       [undefined, data.to, metadata.actor.id].includes(account) &&
+      (names?.includes(stream) ?? true) &&
       (types?.includes(type) ?? true) &&
       metadata.occurredAt >= from &&
       metadata.occurredAt < to &&

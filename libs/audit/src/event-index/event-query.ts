@@ -10,7 +10,12 @@ type KeyCondition =
   | { readonly isRestore: true }
 
 /** Selects events of the audited streams. An event must meet every condition. */
-export type EventQuery = KeyCondition & Pick<ExportFilter, 'types' | 'from' | 'to'> & { readonly eventIds?: readonly string[] }
+export type EventQuery = KeyCondition &
+  Pick<ExportFilter, 'types' | 'from' | 'to'> & {
+    readonly eventIds?: readonly string[]
+    /** Has no index of its own, so combine it with a selective condition. */
+    readonly streams?: readonly string[]
+  }
 
 const restoreKey = 'restore'
 const toAccountKey = (account: string): string => `a:${account}`
@@ -46,11 +51,12 @@ export const getOccurredAt = ({ metadata }: RecordedEvent): string | null => {
 }
 
 export const createEventMatcher = (query: EventQuery): ((event: RecordedEvent) => boolean) => {
-  const { types, from, to } = query
+  const { types, from, to, streams } = query
   const eventIds = query.eventIds && new Set(query.eventIds)
   const keys = listQueryKeys(query)
   return (event) =>
     (!eventIds || eventIds.has(event.id)) &&
+    (!streams || streams.includes(event.stream)) &&
     matchesExportFilter({ types, from, to }, event) &&
     (!keys || listEventKeys(event).some((key) => keys.includes(key)))
 }

@@ -1,15 +1,17 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { crc32 } from 'node:zlib'
 import type { RecordedEvent } from '#store'
 import { getOccurredAt, listEventKeys, listQueryKeys, type EventQuery } from './event-query.js'
 
 /**
- * The event index. `leaves` has one row per leaf of the Merkle tree, and `place` is the leaf's index.
+ * The event index. `leaves` has one row per leaf of the Merkle tree, and `place` is the leaf's index. A checksum of the stream's name
+ * keeps the rows short. A collision only causes an unneeded read.
  *
  * `blocks` is a block range index: it has the time range of each event type within each block of consecutive leaves. A search skips the
  * blocks that cannot match and gets its results in log order, which an ordinary index on time would have to sort for every page.
  */
 export const eventIndexTables = `
-  CREATE TABLE leaves (position INTEGER PRIMARY KEY, place INTEGER NOT NULL, type TEXT NOT NULL, occurred_at TEXT) STRICT;
+  CREATE TABLE leaves (position INTEGER PRIMARY KEY, place INTEGER, stream_crc INTEGER, type TEXT, occurred_at TEXT) STRICT;
   CREATE TABLE keys (key TEXT, position INTEGER, PRIMARY KEY (key, position)) STRICT, WITHOUT ROWID;
   CREATE INDEX keys_of_leaf ON keys (position);
   CREATE TABLE blocks (
@@ -29,8 +31,8 @@ export interface LeafLocation {
 
 /** Call the methods inside a transaction. */
 export const createEventIndexWriter = (db: DatabaseSync) => {
-  const insertLeaf = db.prepare('INSERT OR REPLACE INTO leaves VALUES (?, ?, ?, ?)')
-  const updateLeaf = db.prepare('UPDATE leaves SET type = ?, occurred_at = ? WHERE position = ? RETURNING place')
+  const insertLeaf = db.prepare('INSERT OR REPLACE INTO leaves VALUES (?, ?, ?, ?, ?)')
+  const updateLeaf = db.prepare('UPDATE leaves SET stream_crc = ?, type = ?, occurred_at = ? WHERE position = ? RETURNING place')
   const insertKey = db.prepare('INSERT OR IGNORE INTO keys VALUES (?, ?)')
   const deleteKeys = db.prepare('DELETE FROM keys WHERE position = ?')
   const selectBlockRange = db.prepare('SELECT min(first_position) AS first, max(last_position) AS last FROM blocks WHERE block = ?')
@@ -51,7 +53,7 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
     /** Adds the events of consecutive leaves. */
     add: (events: readonly RecordedEvent[], firstIndex: number): void => {
       for (const [offset, event] of events.entries()) {
-        insertLeaf.run(event.position, firstIndex + offset, event.type, getOccurredAt(event))
+        insertLeaf.run(event.position, firstIndex + offset, crc32(event.stream), event.type, getOccurredAt(event))
         insertKeys(event)
       }
       if (events.length > 0) {
@@ -62,7 +64,7 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
     replace: (events: readonly RecordedEvent[]): void => {
       const blocks = new Set<number>()
       for (const event of events) {
-        const { place } = updateLeaf.get(event.type, getOccurredAt(event), event.position)!
+        const { place } = updateLeaf.get(crc32(event.stream), event.type, getOccurredAt(event), event.position)!
         blocks.add(Math.floor(Number(place) / leavesPerBlock))
         deleteKeys.run(event.position)
         insertKeys(event)
@@ -78,7 +80,8 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
 
 const typeCondition = '(:types IS NULL OR type IN (SELECT value FROM json_each(:types)))'
 const leafCondition = `
-  position > :after AND position <= :end AND ${typeCondition} AND (:from IS NULL OR occurred_at >= :from) AND (:to IS NULL OR occurred_at < :to)`
+  position > :after AND position <= :end AND (:streams IS NULL OR stream_crc IN (SELECT value FROM json_each(:streams)))
+  AND ${typeCondition} AND (:from IS NULL OR occurred_at >= :from) AND (:to IS NULL OR occurred_at < :to)`
 
 export const createEventIndexReader = (db: DatabaseSync) => {
   const selectLastPosition = db.prepare('SELECT max(position) AS position FROM leaves')
@@ -110,14 +113,15 @@ export const createEventIndexReader = (db: DatabaseSync) => {
     findPositions: (query: EventQuery, after: number, end: number, limit: number): readonly number[] => {
       const { types, from = null, to = null } = query
       const filter = { types: types ? JSON.stringify(types) : null, from, to, after }
+      const streams = query.streams ? JSON.stringify(query.streams.map((stream) => crc32(stream))) : null
       const keys = listQueryKeys(query)
       if (keys) {
-        return keys.flatMap((key) => selectByKey.all({ ...filter, end, limit, key }).map(({ position }) => Number(position)))
+        return keys.flatMap((key) => selectByKey.all({ ...filter, streams, end, limit, key }).map(({ position }) => Number(position)))
       }
       const positions: number[] = []
       for (const { first, last } of selectBlocks.iterate(filter)) {
         const range = { after: Math.max(after, Number(first) - 1), end: Math.min(end, Number(last)) }
-        positions.push(...selectInRange.all({ ...filter, ...range, limit }).map(({ position }) => Number(position)))
+        positions.push(...selectInRange.all({ ...filter, streams, ...range, limit }).map(({ position }) => Number(position)))
         if (positions.length >= limit) {
           break
         }

@@ -4,7 +4,7 @@ import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
 import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type AccountErasureService, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
-import { withForeignEvents, readLastOwnEvent, type EventStore } from '#store'
+import { bisectStream, withForeignEvents, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ERASURES } from '../../erasure/tokens.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
@@ -162,12 +162,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /** Returns the revision of the room's last event that the checkpoint covers, or -1 if there is none. */
   private async findLastRevisionInTree(roomId: string, treeSize: number): Promise<number> {
-    for await (const { id, revision } of this.store.readStream(toRoomStreamName(roomId), { direction: 'backwards' })) {
-      if (this.isInTree(id, treeSize)) {
-        return revision
-      }
-    }
-    return -1
+    const isCovered = ({ position }: RecordedEvent): boolean => (this.auditLog.indexAt(position) ?? Infinity) < treeSize
+    return (await bisectStream(this.store, toRoomStreamName(roomId), isCovered)) - 1
   }
 }
 

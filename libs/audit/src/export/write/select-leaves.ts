@@ -77,6 +77,12 @@ export class ErasedAfterCheckpointError extends Error {
 /** How many events to process before yielding to the event loop, so that other requests are served. */
 const eventsPerYield = 100
 
+/** Up to this length, finding a room's events of a period in the index is cheap, whereas the room's stream may span years. */
+const maxShortPeriodMs = 32 * 86_400_000
+
+const isShortPeriod = ({ from, to }: ExportFilter): boolean =>
+  from !== undefined && (to === undefined ? Date.now() : Date.parse(to)) - Date.parse(from) <= maxShortPeriodMs
+
 /**
  * Returns a function that reads the events for a single-room export in recording order. These are the room's events, any requested on-air
  * events, and all restore records. Returns undefined if the log must be read instead. That is necessary if the room's earliest
@@ -116,11 +122,12 @@ const openRoomReader = async (store: ExportSource['store'], roomId: string, type
  */
 async function* readThroughIndex(
   log: ExportSource['log'],
-  { filter: { account, types, from, to }, subjectEventIds, missingEvents }: EventSelection,
+  { filter: { roomId, account, types, from, to }, subjectEventIds, missingEvents }: EventSelection,
   selector: ExportSelector,
   start: bigint | undefined,
 ): AsyncGenerator<RecordedEvent> {
-  const query: EventQuery = { account, types, from, to, eventIds: subjectEventIds && [...subjectEventIds] }
+  const streams = roomId === undefined ? undefined : [toRoomStreamName(roomId), toOnAirStreamName(roomId)]
+  const query: EventQuery = { streams, account, types, from, to, eventIds: subjectEventIds && [...subjectEventIds] }
   const onMissing = (): void => {
     if (!missingEvents) {
       throw new LedgerAlteredError('An event of the Merkle tree is missing from the log')
@@ -151,7 +158,7 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
   const { filter, subjectEventIds, missingEvents } = selection
   const { size } = selection.checkpoint
   const isFiltered = hasExportFilter(filter)
-  const room = filter.roomId === undefined ? undefined : await openRoomReader(store, filter.roomId, filter.types)
+  const room = filter.roomId === undefined || isShortPeriod(filter) ? undefined : await openRoomReader(store, filter.roomId, filter.types)
   const selector = createExportSelector(filter)
   const readAfter = (last?: RecordedEvent): AsyncIterable<RecordedEvent> =>
     isFiltered
@@ -174,7 +181,11 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
     }
     const index = readsEveryLeaf ? scanned : log.indexAt(event.position)
     // An erasure changes event IDs. While it is in progress, the Merkle tree does not contain the new IDs yet.
-    if ((room || missingEvents) && getFieldAtPath(event.metadata, 'erasure') !== undefined && log.indexOf(event.id) === undefined) {
+    if (
+      (filter.roomId !== undefined || missingEvents) &&
+      getFieldAtPath(event.metadata, 'erasure') !== undefined &&
+      log.indexOf(event.id) === undefined
+    ) {
       throw new ErasedAfterCheckpointError()
     }
     if (index === undefined && log.status().size < size) {
