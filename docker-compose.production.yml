@@ -40,7 +40,8 @@ services:
       #   CONTAINER_SINK_VOLUME=checkpoints
       - ${CONTAINER_SINK_VOLUME:-${AUDIT_CHECKPOINT_SINK:-checkpoints}}:/checkpoints
     healthcheck:
-      test: [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/ready').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+      test:
+        [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
       interval: 5s
       timeout: 10s
       retries: 3
@@ -50,6 +51,6 @@ secrets:
   api-keys: { file: '${API_KEYS_FILE:-keys.json}' }
 
 volumes:
-  # Back up this volume. It contains the ledger and its signing key.
+  # Back up this volume. It contains the ledger, its signing key, and the inbox.
   data:
   checkpoints:

@@ -37,7 +37,8 @@ x-service: &service
   stop_grace_period: 15s
   secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
   healthcheck:
-    test: [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/ready').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+    test:
+      [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
     interval: 5s
     timeout: 10s
     retries: 3
@@ -210,7 +211,7 @@ services:
   # their own names, ports, volumes, and sandbox, so running both setups only costs memory.
   proxy:
     profiles: [cluster]
-    image: caddy:2.10.2-alpine # Apache-2.0
+    image: caddy:2.11.2-alpine # Apache-2.0
     mem_limit: 512m
     pids_limit: 256
     restart: unless-stopped
@@ -315,7 +316,7 @@ secrets:
   api-keys: { file: '${ROOM_LEDGER_API_KEYS:-deploy/demo/api-keys.json}' }
 
 volumes:
-  # Back up the ledger and its signing key. Everything else can be rebuilt.
+  # Back up the ledger and its signing key. A service's volume holds its inbox, so let the inbox drain before you remove it.
   eventstoredb-data:
   audit-key:
   service-data:

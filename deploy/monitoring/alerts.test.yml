@@ -208,3 +208,21 @@ tests:
       - { series: 'room_ledger_vendor_calls_total{api="create_room", outcome="configuration"}', values: '1x29 stale _ 1x30' }
     promql_expr_test:
       - { expr: 'last_over_time(ALERTS[30m])', eval_time: 55m }
+
+  - name: reports an inbox that has a backlog, is nearly full, or is damaged, but not a disabled one
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_inbox_oldest_age_seconds{instance="a"}', values: '0+60x5 0x5' }
+      - { series: 'room_ledger_inbox_bytes{instance="a"}', values: '900x5 0x5' }
+      - { series: 'room_ledger_inbox_limit_bytes{instance="a"}', values: '1000x10' }
+      - { series: 'room_ledger_inbox_damaged_files{instance="a"}', values: '1x5 0x5' }
+      - { series: 'room_ledger_inbox_bytes{instance="b"}', values: '10x10' }
+      - { series: 'room_ledger_inbox_limit_bytes{instance="b"}', values: '0x10' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="RoomLedgerInboxBacklog"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerInboxNearlyFull"}', value: 1 }
+          - { labels: '{alertname="RoomLedgerInboxDamaged"}', value: 1 }
+      - { expr: ALERTS, eval_time: 10m }

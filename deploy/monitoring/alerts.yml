@@ -21,7 +21,26 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} cannot record callbacks because it is overloaded or its store is unavailable'
+          summary: '{{ $labels.instance }} cannot record callbacks because it is overloaded, or neither its store nor its inbox is available'
+          runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerInboxBacklog
+        expr: room_ledger_inbox_oldest_age_seconds > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Callbacks are waiting in the inbox of {{ $labels.instance }}. Check its store, and keep its volume'
+          runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerInboxNearlyFull
+        expr: room_ledger_inbox_bytes / (room_ledger_inbox_limit_bytes > 0) > 0.8
+        labels: { severity: critical }
+        annotations:
+          summary: 'The inbox of {{ $labels.instance }} is over 80% full. Bring its store back, or raise LIVE_CALLBACK_INBOX_MB'
+          runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerInboxDamaged
+        expr: room_ledger_inbox_damaged_files > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'An inbox file of {{ $labels.instance }} is damaged and may hold unrecorded callbacks. Run room-ledger doctor'
           runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerCallbacksRefused
         expr: >-

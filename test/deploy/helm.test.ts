@@ -93,6 +93,13 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
     expect(getContainer(renderChart('image: { tag: 20261227 }')).image).toBe('room-ledger:20261227')
   })
 
+  it('the Helm chart routes requests to every pod that accepts callbacks, also in inbox-only mode', () => {
+    const readinessProbe = { httpGet: { path: '/health/callbacks' } }
+
+    expect(getContainer(renderChart())).toMatchObject({ args: ['serve'], readinessProbe })
+    expect(getContainer(renderChart('inboxOnly: true'))).toMatchObject({ args: ['serve', '--inbox-only'], readinessProbe })
+  })
+
   it('the Helm chart keeps the volume mounted in maintenance mode, but does not run the service or its probes', () => {
     const container = getContainer(renderChart('maintenance: true'))
 

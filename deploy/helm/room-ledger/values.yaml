@@ -14,7 +14,10 @@ store: sqlite
 # Default: 1 with SQLite, which supports no more, and 2 with EventStoreDB.
 replicas: null
 
-# Runs the pods without starting the service, for commands that need it to be stopped, such as `restore`.
+# Accepts callbacks into the inbox without opening the store, so that `restore`, `migrate`, or a repair can run.
+inboxOnly: false
+
+# Runs the pods without starting the service, for example for the offline `erase`. Callbacks are missed meanwhile.
 maintenance: false
 
 # The settings that are not secret. See docs/reference/settings.md.
@@ -34,7 +37,7 @@ secret:
   # The settings to read from the Secret's keys of the same name.
   settings: [LIVE_SECRET_KEY, LIVE_CALLBACK_TOKEN]
 
-# Each pod has its own volume. With EventStoreDB, it holds only the read models, so that a restart does not rebuild them.
+# Each pod has its own volume. With EventStoreDB, it holds the read models and the inbox. Let the inbox drain before you remove a pod.
 persistence:
   # An event takes about 2 KB with SQLite, and about 0.8 KB with EventStoreDB. To change the size later, follow the guide.
   size: 20Gi

@@ -9,6 +9,10 @@ spec:
   replicas: {{ include "room-ledger.replicas" . }}
   # The replicas do not depend on each other. Updates still replace them one at a time.
   podManagementPolicy: Parallel
+  {{- if eq .Values.store "eventstoredb" }}
+  # A pod accepts callbacks before it can serve queries. An update gives it time to finish starting before it stops the next pod.
+  minReadySeconds: 30
+  {{- end }}
   selector:
     matchLabels: {{- include "room-ledger.selectorLabels" . | nindent 6 }}
   template:
@@ -41,8 +45,8 @@ spec:
           {{- if .Values.maintenance }}
           command: [node, --eval, "process.on('SIGTERM', () => process.exit()); setInterval(() => {}, 60000)"]
           {{- else }}
-          args: [serve]
-          # An upgrade can migrate a large ledger before the service listens, so startup may take up to 10 minutes.
+          args: [serve{{ if .Values.inboxOnly }}, --inbox-only{{ end }}]
+          # On a new volume, the service opens the store before it listens, so startup may take up to 10 minutes.
           startupProbe:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2
@@ -53,11 +57,12 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # An unready pod gets no requests at all. With /health/ready, a store outage would therefore cut off every callback and gift.
           readinessProbe:
-            httpGet: { path: /health/ready, port: http }
-            periodSeconds: 5
+            httpGet: { path: /health/callbacks, port: http }
+            periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 3
+            failureThreshold: 5
           {{- end }}
           {{- if eq .Values.store "eventstoredb" }}
           lifecycle:
