@@ -81,8 +81,9 @@ const createChecks = (settings: Settings): Readonly<Record<string, () => CheckRe
 
 /** Checks a sink before its first use. After that, the signer reports the sink's failures, and they must not prevent recording. */
 const checkNewSink = (sink: string, { dataDir, eventStore }: Settings): CheckResult => {
-  const localData = eventStore.kind === 'sqlite' ? eventStore.path : join(dataDir, 'derived')
-  if (existsSync(localData) || existsSync(join(sink, 'latest.txt'))) {
+  const hasLedger =
+    eventStore.kind === 'sqlite' ? existsSync(eventStore.path) && statSync(eventStore.path).isFile() : existsSync(join(dataDir, 'derived'))
+  if (hasLedger || existsSync(join(sink, 'latest.txt'))) {
     return undefined
   }
   const problem = checkSinkDirectory(sink)

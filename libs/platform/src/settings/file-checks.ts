@@ -83,6 +83,9 @@ export const checkDirectoryWritable = (directory: string, probe = createAndRemov
   }
 }
 
+/** /proc and /sys (see statfs(2)), which appear writable to root although they accept no files. */
+const kernelFileSystemTypes = [0x9fa0, 0x62656572]
+
 /** Checks that a checkpoint sink accepts files, if it is a directory. It may be append-only, so a test file could not be removed. */
 export const checkSinkDirectory = (sink: string): string | undefined => {
   if (/^(https|s3):\/\//i.test(sink)) {
@@ -90,8 +93,7 @@ export const checkSinkDirectory = (sink: string): string | undefined => {
   }
   return checkDirectoryWritable(sink, (existingPath) => {
     accessSync(existingPath, constants.W_OK | constants.X_OK)
-    // A file system without blocks, such as /proc, can appear writable although it is not.
-    if (existingPath !== resolve(sink) && statfsSync(existingPath).blocks === 0) {
+    if (kernelFileSystemTypes.includes(statfsSync(existingPath).type)) {
       createAndRemoveSubdirectory(existingPath)
     }
   })
