@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
@@ -36,6 +37,8 @@ const outboundTimeoutMs = 5_000
 const apiTimeoutMs = 4_500
 const callbacksTimeoutMs = 2_000
 const lastWritesTimeoutMs = 500
+/** Steps that wait for an unresponsive store are abandoned this long after the signal. That is safe, because a crash would be too. */
+const deadlinesMs = { background: 6_500, checkpoint: 7_500, close: 8_300 }
 /** A short backlog is recorded before the service becomes ready. A longer one drains in the background. */
 const startupDrainTimeoutMs = 2_000
 
@@ -107,25 +110,31 @@ export class LifecycleService {
   }
 
   async stop(http: HttpServer): Promise<void> {
+    const startedAt = performance.now()
+    const finishBy = (deadlineMs: number, step: Promise<unknown>): Promise<unknown> =>
+      Promise.race([step, delay(Math.max(lastWritesTimeoutMs, startedAt + deadlineMs - performance.now()), undefined, { ref: false })])
+
     // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted.
     const backgroundStopped = this.stopBackgroundWork()
-    await Promise.all([http.closeApi(apiTimeoutMs), withTimeout(apiTimeoutMs, () => backgroundStopped).catch(() => undefined)])
+    await Promise.all([http.closeApi(apiTimeoutMs), finishBy(apiTimeoutMs, backgroundStopped)])
 
     // 2. Close the port. A callback that arrived later would stay in the inbox of an instance that may never start again.
-    await Promise.all([http.close(callbacksTimeoutMs), backgroundStopped])
+    await Promise.all([
+      http.close(callbacksTimeoutMs).then(() => this.gateway.finishRequests()),
+      finishBy(deadlinesMs.background, backgroundStopped),
+    ])
 
-    // 3. Finish the writes that follow a response. A backlog stays in the inbox until the next startup.
-    await this.gateway.finishRequests()
+    // 3. Stop recording callbacks. A backlog stays in the inbox until the next startup.
     await withTimeout(lastWritesTimeoutMs, () => Promise.all([this.gateway.intake.stop(), this.receiver.presence.stop()])).catch(
       () => undefined,
     )
     this.gateway.receivedLog.stop()
 
     // 4. Sign a final checkpoint, now that nothing else is written.
-    await this.checkpointSigner.stop()
+    await finishBy(deadlinesMs.checkpoint, this.checkpointSigner.stop())
 
     // 5. Close the vendor client, the read models, and the store.
-    await Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()])
+    await finishBy(deadlinesMs.close, Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()]))
   }
 
   /** Stops the background jobs. It also ends event streams and long polls, which would otherwise keep the HTTP server open. */

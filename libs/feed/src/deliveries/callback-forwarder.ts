@@ -14,6 +14,7 @@ import {
 } from './callback-source.js'
 import { createDeliveryClient } from './delivery-client.js'
 import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
+import type { DeliveryItem } from './delivery-source.js'
 import { listFailingStreams } from './delivery-state.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
 import type { InboxForwarder } from './inbox-forwarder.js'
@@ -59,9 +60,10 @@ export const createCallbackForwarder = ({
     const name = getForwardingTargetName(url)
     const client = createDeliveryClient(undefined, { proxy })
     const inboxForwarder = inboxForwarders.find((forwarder) => forwarder.name === name)
-    const send = ({ query, headers, body, key }: StoredCallback, lane: string) => {
+    const send = (item: DeliveryItem<StoredCallback>) => {
+      const { query, headers, body } = item.payload
       const post = () => client.post(appendQueryString(url, query), headers, body)
-      return inboxForwarder ? inboxForwarder.sendOnce(key, lane, post) : post()
+      return inboxForwarder ? inboxForwarder.sendOnce(item, post) : post()
     }
     return { url, name, client, send }
   })
@@ -89,7 +91,7 @@ export const createCallbackForwarder = ({
         maxStoredAttempts: 5,
         source: createCallbackSource(sourceDeps, name),
         idOf: ({ cursor }) => cursor,
-        send: ([item]) => send(item!.payload, item!.lane),
+        send: ([item]) => send(item!),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
         logger: logger.child({ target: name }),
       })

@@ -6,8 +6,9 @@ import type { ProxySettings } from '#outbound'
 import type { CallbackRequest } from '#room'
 import { pauseFor } from '#store'
 import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
-import { toForwardedCallback, type ForwardedCallback } from './callback-source.js'
+import { toForwardedCallback, type ForwardedCallback, type StoredCallback } from './callback-source.js'
 import { createDeliveryClient, isSuccessResponse, type DeliveryClient, type HttpPostResult } from './delivery-client.js'
+import type { DeliveryItem } from './delivery-source.js'
 import { appendQueryString, getForwardingTargetName } from './forward-target.js'
 
 interface InboxEntry {
@@ -49,8 +50,11 @@ export class InboxForwarder {
   private readonly keyMutex = new KeyedMutex()
   /** An event lacks `forwardedTo` if its append began before the target accepted it, so the keys are also kept here. */
   private readonly sentFromInbox = new LRUCache<string, true>({ maxSize: 100_000, sizeCalculation: () => 1 })
-  /** A slow append can be delivered from the store before its copy in the inbox. */
-  private readonly sentFromStore = new LRUCache<string, true>({ max: 2_000 })
+  /**
+   * The cursors of recent deliveries from the store, by key. A slow append can be delivered before its copy in the inbox, and an outage
+   * can keep the progress of deliveries from being saved.
+   */
+  private readonly sentFromStore = new LRUCache<string, string>({ max: 2_000 })
   private readonly activeLanes = new Map<string, Promise<void>>()
   /** The lanes whose next callback is in the store. Their callbacks in the inbox must not overtake it. */
   private readonly drainedLanes = new Set<string>()
@@ -94,12 +98,14 @@ export class InboxForwarder {
     }
   }
 
-  /** Delivers a callback from the store with `send`, unless the target has accepted it from the inbox. */
-  sendOnce(key: string, lane: string, send: () => Promise<HttpPostResult>): Promise<HttpPostResult> {
+  /** Delivers a callback from the store with `send`, unless the target has already accepted it. */
+  sendOnce({ lane, cursor, payload: { key } }: DeliveryItem<StoredCallback>, send: () => Promise<HttpPostResult>): Promise<HttpPostResult> {
     return this.keyMutex.runExclusive(key, async () => {
-      const result = this.sentFromInbox.has(key) || this.options.inbox.isForwarded(key, this.name) ? alreadyAccepted : await send()
+      const isAccepted =
+        this.sentFromStore.get(key) === cursor || this.sentFromInbox.has(key) || this.options.inbox.isForwarded(key, this.name)
+      const result = isAccepted ? alreadyAccepted : await send()
       if (isSuccessResponse(result)) {
-        this.sentFromStore.set(key, true)
+        this.sentFromStore.set(key, cursor)
         this.failingStoreLanes.delete(lane)
       } else {
         this.failingStoreLanes.set(lane, true)

@@ -30,16 +30,19 @@ interface PendingCallback {
   readonly parsed: ParsedCallback
   readonly receivedAt: string
   readonly arrivalTick: number
+  /** On the clock of `performance.now()`. */
+  readonly deadline: number
   readonly resolve: (receipt: IntakeReceipt | Promise<IntakeReceipt>) => void
   append?: Promise<CallbackReceipt>
 }
 
+const storeTimeoutMs = 1_000
+const tickMs = 50
 /**
- * The store has 1 s to take a callback. That second is counted in timer ticks, so that a pause of this process is not mistaken for a slow
- * store: a single timer would fire right after the pause, before the store had a chance to respond.
+ * The timeout also requires this many timer ticks, so that a pause of this process is not mistaken for a slow store. A single timer would
+ * fire right after the pause, before the store had a chance to respond.
  */
-const tickMs = 100
-const storeTimeoutTicks = 10
+const minTimeoutTicks = 7
 /** How much longer to wait for the store if the inbox cannot help. The vendor waits 2 s in total. */
 const lastResortTimeoutMs = 700
 /** Appends continue after their timeout. This limit bounds their memory while the store hangs and the inbox is full. */
@@ -110,7 +113,7 @@ export class CallbackIntake {
       return this.append(this.receiver, parsed)
     }
     return new Promise((resolve) => {
-      const callback = { incoming, parsed, receivedAt, arrivalTick: this.tick, resolve }
+      const callback = { incoming, parsed, receivedAt, arrivalTick: this.tick, deadline: performance.now() + storeTimeoutMs, resolve }
       this.pending.add(callback)
       if (this.receiver && !inbox.hasBacklog) {
         this.tryStore(this.receiver, callback)
@@ -158,7 +161,7 @@ export class CallbackIntake {
   private checkTimeout(): void {
     this.tick += 1
     const [oldest] = this.pending
-    if (oldest && this.tick - oldest.arrivalTick > storeTimeoutTicks) {
+    if (oldest && this.tick - oldest.arrivalTick >= minTimeoutTicks && performance.now() >= oldest.deadline) {
       this.divertPending(new StoreUnavailableError('The store has not taken a callback within 1 s'))
     }
   }

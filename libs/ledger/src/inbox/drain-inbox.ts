@@ -28,9 +28,9 @@ export interface DrainOptions {
 
 /**
  * A drain starts with one append at a time, which is gentle on a store that has just recovered, and keeps the exact arrival order. That
- * would be too slow for a long backlog, so later pages write their rooms concurrently, each room in order.
+ * would be too slow for a long backlog or a slow store, so later pages write their rooms concurrently, each room in order.
  */
-const slowStart = { callbacks: 300, pageSize: 50 }
+const slowStart = { callbacks: 300, pageSize: 20, maxMs: 5_000 }
 const pageSize = 500
 
 /**
@@ -48,8 +48,10 @@ export const drainInbox = async (options: DrainOptions): Promise<void> => {
   const isErased = await receiver.loadErased(oldestReceivedAt)
 
   let drainedCount = 0
+  // The first page does not count, because it may have waited for the outage to end.
+  let slowStartEndsAt = Infinity
   while (inbox.hasBacklog && !options.signal?.aborted) {
-    const isSlowStart = drainedCount < slowStart.callbacks
+    const isSlowStart = drainedCount < slowStart.callbacks && performance.now() < slowStartEndsAt
     const entries = inbox.readOldest(isSlowStart ? slowStart.pageSize : pageSize)
     if (entries.length === inbox.backlog.waiting) {
       options.onLastPage?.()
@@ -79,6 +81,7 @@ export const drainInbox = async (options: DrainOptions): Promise<void> => {
       inbox.removeThrough(entries.at(-1)!.id)
       options.onDrained?.(entries.map((entry, index) => ({ ...entry, receipt: receipts.get(callbacks[index]!)! })))
       drainedCount += entries.length
+      slowStartEndsAt = Math.min(slowStartEndsAt, performance.now() + slowStart.maxMs)
     }
     if (inbox.hasBacklog) {
       await yieldToEventLoop()
