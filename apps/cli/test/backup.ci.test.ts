@@ -120,7 +120,13 @@ describe('the CLI, when backing up or restoring a ledger', () => {
 
     const movedTo = /Moved the existing data to .*\/(data-before-restore-\w+)\n/.exec(stdout)![1]!
     expect(readFiles(movedTo)).toEqual(before)
-    expect(readdirSync(pathTo('data')).toSorted()).toEqual(['audit-key.pem', 'notes.txt', 'room-ledger.db', 'room-ledger.db-lock'])
+    expect(readdirSync(pathTo('data')).toSorted()).toEqual([
+      'audit-key.pem',
+      'inbox.db',
+      'notes.txt',
+      'room-ledger.db',
+      'room-ledger.db-lock',
+    ])
     expect(await run(['restore', movedTo])).toMatchObject({ code: 0 })
   })
 

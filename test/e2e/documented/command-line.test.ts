@@ -5,6 +5,7 @@ import { runProgram } from '../../support/program.js'
 
 const commands = [
   'serve',
+  'sandbox',
   'doctor',
   'keys',
   'connect',
@@ -19,7 +20,7 @@ const commands = [
   'rotate-key',
 ]
 const subcommands = {
-  keys: ['add', 'list', 'remove'],
+  keys: ['add', 'list', 'rotate', 'remove'],
   projections: ['list', 'status', 'rebuild'],
   webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'],
 }

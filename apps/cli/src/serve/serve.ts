@@ -103,6 +103,6 @@ Try it:
 
 Watch the room's events from another terminal:
 
-  curl -N ${auth} '${serviceUrl}/v1/events/stream?roomId=${encodeURIComponent(roomId)}'
+  curl -N ${auth} --get -d 'roomId=${encodeURIComponent(roomId)}' ${serviceUrl}/v1/events/stream
 `
 }
