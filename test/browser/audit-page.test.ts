@@ -144,6 +144,10 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       expect(await handover.count()).toBe(0)
       await page.getByLabel('Show routine handovers').click()
       await handover.waitFor()
+      const destroy = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'handed', Operator_Account: 'eve' }
+      await setup.world.callback({ ...destroy, EventTime: Date.now() }).expect(200)
+      await page.reload()
+      await page.getByText('eve destroyed the room. This was their first action in this room.').waitFor()
     })
 
     it('adds one review note to several anomalies, and then clears the inbox and the menu badge', async () => {

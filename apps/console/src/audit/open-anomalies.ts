@@ -8,7 +8,7 @@ export type Anomaly = Schemas['AnomaliesItem']
 
 export const getAnomalyKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
 
-/** Returns the number of anomalies that need a review. Routine ownership transfers are not counted. */
+/** Returns the number of anomalies that need a review. Routine actions are not counted. */
 export const useOpenAnomalyCount = (): number | undefined => {
   const options = { refetchInterval: 15_000, meta: { skipsNotices: true } }
   const { data } = api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, options)
@@ -36,8 +36,8 @@ export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {
       case 'operator-new-to-room': {
         const { actor, onBehalfOf, type, newOwner, routine } = anomaly
         const who = onBehalfOf ? describeRequester({ id: actor.id, onBehalfOf }) : describeActor(actor)
-        if (routine) {
-          return texts.handover(who, markName(newOwner!))
+        if (routine && newOwner !== undefined) {
+          return texts.handover(who, markName(newOwner))
         }
         return texts[anomaly.kind](who, newOwner === undefined ? describeAction(type) : texts.madeOwner(markName(newOwner)))
       }

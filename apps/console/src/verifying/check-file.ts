@@ -1,7 +1,6 @@
 import {
   readExportLines,
   createTrustedKeyLookup,
-  describeEvidence,
   describeOtherFormat,
   describeVerdict,
   parseRotationStatements,
@@ -45,7 +44,7 @@ const check = async ({ file, trusted }: VerifyRequest, onProgress: OnProgress): 
   if (!verdict.isExport) {
     return cannotVerify('not-an-export', describeOtherFormat(file.name))
   }
-  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: [...describeVerdict(verdict), ...describeEvidence(verdict)] }
+  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: describeVerdict(verdict) }
 }
 
 /** Verifies an export on the calling thread, using the same code as `room-ledger verify`. The file is read in chunks. */
