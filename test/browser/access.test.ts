@@ -4,17 +4,19 @@ import { findFreePort } from '../support/free-port.js'
 import { writeKeysFile } from '../support/keys-file.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
+import { closedAddress } from '../support/unreachable.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const readOnlyKey = 'a-key-that-reads-rooms'
 const commandKey = 'a-key-that-commands'
 const auditKey = 'a-key-that-audits'
+const adminKey = 'a-key-that-administers'
 const holdKey = 'a-key-that-places-holds'
 const replacementKey = 'a-key-that-came-later'
 
 withRequiredPrograms(['chromium'], 'console access control', () => {
   describe("the console's access control", () => {
-    const setup = setUpBrowserAndService()
+    const setup = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
     const port = findFreePort()
     /** Restarts the service on the same port, so that open pages keep working. */
     const restartWith = async (keys: Parameters<typeof writeKeysFile>[1]) =>
@@ -23,10 +25,11 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
       [readOnlyKey]: ['rooms:read'],
       [commandKey]: ['rooms:read', 'rooms:command'],
       [auditKey]: ['audit:read'],
-      [holdKey]: ['audit:hold'],
+      [adminKey]: ['admin', 'events:read'], [holdKey]: ['audit:hold'],
     }
     beforeAll(async () => {
       await createRoomSteps(setup.world).create('seen', { roomName: 'Seen by few' }).set('Prefer', 'wait=10').expect(200)
+await setup.world.api('put', '/v1/webhooks/orphan').send({ url: `http://${closedAddress}/`, from: 'now', roomId: 'unused' }).expect(201)
       await restartWith(allKeys)
     })
 
@@ -69,6 +72,12 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
       expect(deniedUrls).toEqual([])
       await page.close()
     })
+
+it('marks a webhook whose API key was removed', async () => {
+const page = await open(adminKey, '/webhooks')
+expect(await page.getByRole('row', { name: 'orphan' }).textContent()).toContain('Its API key all was removed')
+await page.close()
+})
 
     it('names the missing scope on a forbidden page without calling the API', async () => {
       const page = await open(readOnlyKey)

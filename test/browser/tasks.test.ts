@@ -148,13 +148,12 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
       'review an anomaly': [
         3,
         17,
-        async ({ click, type, waitFor }) => {
-          const { open } = (await setup.world.api('get', '/v1/audit/anomalies/open?routine=false')).body
-          await click(link(/to review$/))
+        async ({ click, type }) => {
+          await click(link('1 anomaly to review'))
           await click(page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox').first())
           await click(page.getByLabel('Review note'))
           await type('network was down\n')
-          await waitFor(link(`${open - 1} anomalies to review`))
+          await link(/to review$/).waitFor({ state: 'detached' })
         },
       ],
       'create and test a webhook': [
@@ -173,7 +172,8 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         0,
         async ({ click, waitFor }) => {
           await click(link('Health'))
-          await waitFor(status('Running, but callbacks are missing'))
+          await waitFor(status('Healthy'))
+await waitFor(status('1 callback missing in the last hour'))
         },
       ],
     }

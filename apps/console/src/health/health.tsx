@@ -82,7 +82,8 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
 }
 
 const HealthSummary = ({ status }: StatusProps) => {
-  const texts = useUiStrings().health
+  const { health: texts, callbacks } = useUiStrings()
+ const { lastHour: lostCallbacks } = status.callbacks.unreportedChanges
   const problems = useProblems(status)
   const problemTone = problems.some(({ isFatal }) => isFatal) ? 'bad' : 'warn'
   const tone = problems.length > 0 ? problemTone : 'good'
@@ -98,7 +99,8 @@ const HealthSummary = ({ status }: StatusProps) => {
           {to ? <Link to={to}>{text}</Link> : <span>{text}</span>}
         </p>
       ))}
-    </div>
+{lostCallbacks > 0 && <Link to="/callbacks" className="small">{callbacks.isolatedLoss(lostCallbacks)}</Link>}
+</div>
   )
 }
 
@@ -154,7 +156,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
         <DescriptionItem
           name={layout.callbacks}
           value={withTime(callbacks.lastReceived ? callbackTexts.lastReceived : texts.noneYet, callbacks.lastReceived?.at)}
-          note={callbacks.unreportedChanges.lastHour > 0 ? callbackTexts.isolatedLoss(callbacks.unreportedChanges.lastHour) : undefined}
+
         />
         <DescriptionItem
           name={texts.version}
