@@ -25,11 +25,15 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
       [readOnlyKey]: ['rooms:read'],
       [commandKey]: ['rooms:read', 'rooms:command'],
       [auditKey]: ['audit:read'],
-      [adminKey]: ['admin', 'events:read'], [holdKey]: ['audit:hold'],
+      [adminKey]: ['admin', 'events:read'],
+      [holdKey]: ['audit:hold'],
     }
     beforeAll(async () => {
       await createRoomSteps(setup.world).create('seen', { roomName: 'Seen by few' }).set('Prefer', 'wait=10').expect(200)
-await setup.world.api('put', '/v1/webhooks/orphan').send({ url: `http://${closedAddress}/`, from: 'now', roomId: 'unused' }).expect(201)
+      await setup.world
+        .api('put', '/v1/webhooks/orphan')
+        .send({ url: `http://${closedAddress}/`, from: 'now', roomId: 'unused' })
+        .expect(201)
       await restartWith(allKeys)
     })
 
@@ -73,11 +77,11 @@ await setup.world.api('put', '/v1/webhooks/orphan').send({ url: `http://${closed
       await page.close()
     })
 
-it('marks a webhook whose API key was removed', async () => {
-const page = await open(adminKey, '/webhooks')
-expect(await page.getByRole('row', { name: 'orphan' }).textContent()).toContain('Its API key all was removed')
-await page.close()
-})
+    it('marks a webhook whose API key was removed', async () => {
+      const page = await open(adminKey, '/webhooks')
+      expect(await page.getByRole('row', { name: 'orphan' }).textContent()).toContain('Its API key all was removed')
+      await page.close()
+    })
 
     it('names the missing scope on a forbidden page without calling the API', async () => {
       const page = await open(readOnlyKey)

@@ -173,7 +173,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         async ({ click, waitFor }) => {
           await click(link('Health'))
           await waitFor(status('Healthy'))
-await waitFor(status('1 callback missing in the last hour'))
+          await waitFor(status('1 callback missing in the last hour'))
         },
       ],
     }

@@ -22,8 +22,9 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   if (apiKey === undefined) {
     return exampleRoomId
   }
-  const firstPage = (await (await sendJsonRequest(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
-  if (firstPage.items?.length !== 0) {
+  // Read the feed, because the list of rooms is also empty while the index is being rebuilt.
+  const firstPage = (await (await sendJsonRequest(`${serviceUrl}/v1/events?limit=1`, apiKey)).json()) as { events?: unknown[] }
+  if (firstPage.events?.length !== 0) {
     return exampleRoomId
   }
 

@@ -49,7 +49,7 @@ const fetchKindByKind = async (filter: AnomalyFilter, start: Position) => {
   return { ...page, items, next: kinds.length > 0 ? { kinds, cursor } : undefined }
 }
 
-const fetchFirstPage = async (filter: AnomalyFilter) => {
+export const fetchMostSeriousAnomalies = async (filter: AnomalyFilter) => {
   const newest = await fetchAnomalies(filter)
   const kinds = kindsBySeverity.filter((kind) => newest.total?.[kind])
   if (newest.nextCursor === null) {
@@ -64,7 +64,7 @@ const fetchFirstPage = async (filter: AnomalyFilter) => {
 export const useAnomaliesBySeverity = (filter: AnomalyFilter) =>
   useInfiniteQuery({
     queryKey: ['get', path, 'by-severity', filter],
-    queryFn: ({ pageParam }) => (pageParam ? fetchKindByKind(filter, pageParam) : fetchFirstPage(filter)),
+    queryFn: ({ pageParam }) => (pageParam ? fetchKindByKind(filter, pageParam) : fetchMostSeriousAnomalies(filter)),
     initialPageParam: undefined as Position | undefined,
     getNextPageParam: ({ next }) => next,
     refetchOnWindowFocus: false,

@@ -85,7 +85,9 @@ export const Avatar = ({ account }: { readonly account: string }) => (
 export const AccountWithAvatar = ({ account }: { readonly account: string | null | undefined }) => (
   <span className="with-avatar">
     {account && <Avatar account={account} />}
-    <Id value={account ?? ''}><AccountLink account={account} /></Id>{' '}
+    <Id value={account ?? ''}>
+      <AccountLink account={account} />
+    </Id>{' '}
   </span>
 )
 

@@ -83,7 +83,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
 
 const HealthSummary = ({ status }: StatusProps) => {
   const { health: texts, callbacks } = useUiStrings()
- const { lastHour: lostCallbacks } = status.callbacks.unreportedChanges
+  const { lastHour: lostCallbacks } = status.callbacks.unreportedChanges
   const problems = useProblems(status)
   const problemTone = problems.some(({ isFatal }) => isFatal) ? 'bad' : 'warn'
   const tone = problems.length > 0 ? problemTone : 'good'
@@ -99,8 +99,12 @@ const HealthSummary = ({ status }: StatusProps) => {
           {to ? <Link to={to}>{text}</Link> : <span>{text}</span>}
         </p>
       ))}
-{lostCallbacks > 0 && <Link to="/callbacks" className="small">{callbacks.isolatedLoss(lostCallbacks)}</Link>}
-</div>
+      {lostCallbacks > 0 && (
+        <Link to="/callbacks" className="small">
+          {callbacks.isolatedLoss(lostCallbacks)}
+        </Link>
+      )}
+    </div>
   )
 }
 
@@ -156,7 +160,6 @@ const ComponentStatus = ({ status }: StatusProps) => {
         <DescriptionItem
           name={layout.callbacks}
           value={withTime(callbacks.lastReceived ? callbackTexts.lastReceived : texts.noneYet, callbacks.lastReceived?.at)}
-
         />
         <DescriptionItem
           name={texts.version}

@@ -1,8 +1,9 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
-import { api, apiClient, type Schemas } from '../api/client.js'
+import { api, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
+import { fetchMostSeriousAnomalies } from '../audit/anomalies-by-severity.js'
 import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/open-anomalies.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { InboxNotice } from '../callbacks/inbox-notice.js'
@@ -160,7 +161,7 @@ const OpenAnomalies = () => {
   // Listing anomalies adds an access log entry, so the list is fetched again only when their number changes.
   const query = useQuery({
     queryKey: ['get', '/v1/audit/anomalies', 'overview', count],
-    queryFn: fetchOpenAnomalies,
+    queryFn: () => fetchMostSeriousAnomalies({ reviewed: false, routine: false, limit: 100 }),
     enabled: count !== undefined,
     placeholderData: keepPreviousData,
     refetchOnWindowFocus: false,
@@ -174,23 +175,13 @@ const OpenAnomalies = () => {
       </Link>
     ),
     detail: <RoomLink roomId={anomaly.roomId} />,
-    aside: <TimeAgo at={anomaly.knownAt} />,
+    aside: <TimeAgo at={anomaly.occurredAt} />,
   })
   return (
     <Section title={texts.openAnomalies} actions={<ViewAll to="/audit/anomalies" />}>
       <QueryResult query={query}>{({ items }) => <ShortList rows={items.map(toRow)} emptyText={audit.noAnomalies} />}</QueryResult>
     </Section>
   )
-}
-
-const fetchOpenAnomalies = async () => {
-  const { data, error } = await apiClient.GET('/v1/audit/anomalies', {
-    params: { query: { reviewed: false, routine: false, limit: rowsPerList } },
-  })
-  if (!data) {
-    throw error
-  }
-  return data
 }
 
 const FailedOperations = ({ operations }: { readonly operations: readonly Schemas['Operation'][] }) => {
