@@ -63,7 +63,7 @@ const startOnCopy = async (bench: Bench, name: string, bodies: Generator<object>
     return {}
   })
   const directory = await bench.createDirectory(name)
-  await cp(original.directory, directory, { recursive: true })
+  await cp(original.directory, directory, { recursive: true, preserveTimestamps: true })
   const service = await bench.service(directory)
   await service.caughtUp()
   return service

@@ -132,7 +132,7 @@ describe('legal holds', () => {
     expect((await get('/v1/legal-holds?active=false')).items).toEqual([
       { ...released, account: expect.stringMatching(/^erased:\d+$/), reason: null, releaseReason: null },
     ])
-    expect(findFilesContaining(world.directory, 'xyzzy')).toEqual([])
+    await world.restart({}, () => expect(findFilesContaining(world.directory, 'xyzzy')).toEqual([]))
     expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
   })
 

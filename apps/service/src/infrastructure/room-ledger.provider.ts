@@ -24,7 +24,9 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
       loadSnapshot: roomIndex.loadSnapshot,
       guessRoom: roomIndex.guessRoom,
       onSnapshotMismatch: roomIndex.repairRoom,
+      // On SQLite, a stream lacks its first events while an erasure renames it, and its name must then stay out of the log.
       onTruncated: (stream, revision) =>
+        store.engine !== 'sqlite' &&
         logger.error(
           { context: 'ledger', stream, revision },
           `The events of ${stream} before revision ${revision} are missing. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,

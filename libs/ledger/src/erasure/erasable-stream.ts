@@ -31,8 +31,22 @@ interface OpenOptions {
   readonly findsBlockers: boolean
 }
 
+const attributeFactTypes = new Set(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
+
+/** Drops the facts that affect neither the room's status, its owner, nor an operation. The first one stays, because it can open the room. */
+const withoutAttributeChanges = (events: EventPage): EventPage => {
+  const isAttributeChange = ({ type, metadata, foreign }: RecordedEvent): boolean =>
+    foreign === undefined && attributeFactTypes.has(type) && metadata['operationId'] === undefined
+  // Whether an update was confirmed can depend on the updates around it.
+  if (events.some(({ type }) => type === 'RoomUpdateRequested')) {
+    return events
+  }
+  const first = events.find(isAttributeChange)
+  return events.filter((event) => event === first || !isAttributeChange(event))
+}
+
 const findBlockers = async (roomId: string, events: EventPage, { account, renameRoom }: Eraser): Promise<readonly ErasureBlocker[]> => {
-  const { life, operations } = await foldRoomWithoutBlocking(events)
+  const { life, operations } = await foldRoomWithoutBlocking(withoutAttributeChanges(events))
   const isAccount = (value: unknown): boolean => isAccountOrItsBot(value, account)
   const isActive = life?.status === 'active'
   const isRenamed = renameRoom(roomId) !== roomId

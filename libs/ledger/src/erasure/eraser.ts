@@ -55,6 +55,8 @@ export interface EraserOptions {
    * Default: all are remembered.
    */
   readonly referencedIds?: ReadonlySet<string>
+  /** Skips the hashing that a replacement needs before it can be stored. */
+  readonly isDryRun?: boolean
 }
 
 /** What the eraser must know about a whole stream before it can erase one page of it. */
@@ -82,7 +84,7 @@ const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
  * @param newIds Receives a mapping from each replaced event ID to its new ID.
  */
 export const createEraser = (options: EraserOptions, newIds = new Map<string, string>()) => {
-  const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention, referencedIds } = options
+  const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention, referencedIds, isDryRun } = options
   const isAccount = (value: string): boolean => isAccountOrItsBot(value, account)
   const aliases = new Map([
     [account, alias],
@@ -207,7 +209,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       return undefined
     }
     // Streams outside the Merkle tree have no salt and no proofs, so the event can simply be replaced.
-    if (!isAuditedStream(merkleTreeStreams, before.stream)) {
+    if (isDryRun || !isAuditedStream(merkleTreeStreams, before.stream)) {
       return { before, after }
     }
     const { salt: _salt, ...metadata } = after.metadata

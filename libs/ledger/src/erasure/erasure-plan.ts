@@ -121,7 +121,15 @@ export class ErasurePlanner {
         mentionItems.push(mention)
       }
     }
-    const eraser = createEraser({ erasureId, account, alias, mentions: policy, onMention, referencedIds: scan.referencedIds })
+    const eraser = createEraser({
+      erasureId,
+      account,
+      alias,
+      mentions: policy,
+      onMention,
+      referencedIds: scan.referencedIds,
+      isDryRun: true,
+    })
 
     const blockersByRoom = new Map<string, readonly ErasureBlocker[]>()
     const renamedStreams = new Map<string, number | undefined>()

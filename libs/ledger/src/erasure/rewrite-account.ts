@@ -63,7 +63,9 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
   }
 
   const assignIds = async (stream: string): Promise<void> => {
-    for await (const _page of (await openStream(stream)).readPages()) {
+    // Opening a room's stream also tells the eraser whether the room is renamed.
+    const { readPages } = await openStream(stream)
+    for await (const _page of scan.referencedIds.size > 0 ? readPages() : []) {
       job.throwIfStopping()
     }
   }

@@ -121,8 +121,25 @@ export const toOutline = (event: RecordedEvent): RecordedEvent => {
   if (event.foreign !== undefined) {
     return event
   }
-  const { salt: _salt, remains: _remains, callback: _callback, $correlationId: _correlationId, ...metadata } = event.metadata
-  const callback = getCallbackEvidence(event)
+  const { id, stream, revision, position, type, data } = event
+  const { schema, occurredAt, recordedAt, timeSource, claimedAt, occurredAfter, source, actor, operationId, attribution } = event.metadata
+  const evidence = getCallbackEvidence(event)
   // A fold treats a callback without a content hash as a possible duplicate.
-  return { ...event, metadata: callback && callback.contentSha256 === undefined ? { ...metadata, callback: {} } : metadata }
+  const callback = evidence && evidence.contentSha256 === undefined ? {} : undefined
+  const erasure = event.metadata['erasure'] && {}
+  const metadata = {
+    schema,
+    occurredAt,
+    recordedAt,
+    timeSource,
+    claimedAt,
+    occurredAfter,
+    source,
+    actor,
+    operationId,
+    attribution,
+    erasure,
+    callback,
+  }
+  return { id, stream, revision, position, type, data, metadata: metadata as RecordedEvent['metadata'] }
 }
