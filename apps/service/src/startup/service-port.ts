@@ -1,10 +1,12 @@
 import 'reflect-metadata'
 import type { RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { setImmediate as nextIteration } from 'node:timers/promises'
 import Fastify from 'fastify'
 import type { Inbox } from '#ledger/inbox'
 import { createConnectionManager, getLocalUrl } from '#platform'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
+import { ClosingNotice } from './closing-notice.js'
 import { listen } from './listen.js'
 import { buildServerOptions } from './server-options.js'
 import { registerStandbyRoutes, type StandbyOptions } from './standby-routes.js'
@@ -23,21 +25,28 @@ export interface ServicePort {
 
 /** @param initialState Explains to clients why the application is not available. */
 export const createServicePort = async (
-  options: Omit<StandbyOptions, 'gateway'>,
+  options: Omit<StandbyOptions, 'gateway' | 'closingNotice'>,
   inbox: Inbox,
   initialState: string,
 ): Promise<ServicePort> => {
   const { settings, logger } = options
   const gateway = new CallbackGateway(settings, inbox, logger)
   const connections = createConnectionManager()
+  const closingNotice = new ClosingNotice()
   let application: RequestListener | undefined
   let state = initialState
   const standby = Fastify({
     ...buildServerOptions(settings),
     serverFactory: (standbyListener, serverOptions) =>
-      connections.serverFactory((request, response) => (application ?? standbyListener)(request, response), serverOptions),
+      connections.serverFactory((request, response) => {
+        if (request.url === '/health/callbacks') {
+          closingNotice.recordHealthCheck()
+        }
+        const listener = application ?? standbyListener
+        listener(request, response)
+      }, serverOptions),
   })
-  await registerStandbyRoutes(standby, { ...options, gateway }, () => state)
+  await registerStandbyRoutes(standby, { ...options, gateway, closingNotice }, () => state)
 
   let closeExtraSockets: (() => Promise<void>) | undefined
   return {
@@ -50,12 +59,16 @@ export const createServicePort = async (
     attachApplication: (listener) => {
       application = listener
     },
-    detachApplication: (timeoutMs) => {
+    detachApplication: async (timeoutMs) => {
       application = undefined
       state = 'The service is stopping.'
-      return connections.waitForRequests(timeoutMs)
+      await Promise.all([connections.waitForRequests(timeoutMs), closingNotice.post()])
     },
     close: async (timeoutMs) => {
+      await closingNotice.post()
+      // Accept the connections that are waiting in the operating system. Only the second wait is certain to follow a poll for them.
+      await nextIteration()
+      await nextIteration()
       const finishClosing = connections.close(timeoutMs)
       await Promise.all([standby.close(), closeExtraSockets?.()]).finally(finishClosing)
     },

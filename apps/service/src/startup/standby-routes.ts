@@ -23,12 +23,14 @@ import type { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { callbacksUnavailableProblem } from '../callbacks/callback-responses.js'
 import type { UnreportedChanges } from '../callbacks/missing-callbacks.service.js'
 import { RecordCallbackCommand, RecordCallbackHandler } from '../callbacks/record-callback.handler.js'
+import type { ClosingNotice } from './closing-notice.js'
 
 export interface StandbyOptions {
   readonly settings: Settings
   readonly logger: Logger
   readonly apiKeys: ApiKeys | undefined
   readonly gateway: CallbackGateway
+  readonly closingNotice: ClosingNotice
 }
 
 const unknownChanges: UnreportedChanges = { lastHour: 0, lastFoundAt: null, callbacksMissing: false, isOutage: false, isUnknown: true }
@@ -43,7 +45,7 @@ export const registerStandbyRoutes = async (
   options: StandbyOptions,
   describeState: () => string,
 ): Promise<void> => {
-  const { settings, logger, apiKeys, gateway } = options
+  const { settings, logger, apiKeys, gateway, closingNotice } = options
   const rejectAsNotReady = (): never => {
     throw new Problem({ type: 'not-ready', detail: describeState() })
   }
@@ -78,6 +80,9 @@ export const registerStandbyRoutes = async (
 
   fastify.get('/health/live', { config: { unbounded: true } }, () => ({ status: 'ok' }))
   fastify.get('/health/callbacks', { config: { unbounded: true } }, () => {
+    if (closingNotice.isPosted) {
+      throw new Problem({ type: 'not-ready', detail: 'The service is stopping, and is about to close its port.' })
+    }
     const inboxProblem = gateway.inbox.findProblem()
     if (inboxProblem !== undefined) {
       throw callbacksUnavailableProblem(inboxProblem, 'not-ready')

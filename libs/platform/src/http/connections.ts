@@ -14,10 +14,14 @@ interface Connection {
   /** The request that this connection is currently handling. */
   request?: IncomingMessage | undefined
   unparsedBodyBytes: number
+  /** When the connection was accepted. It is unset after the first response. */
+  acceptedAt: number | undefined
 }
 
 /** During shutdown, connections are checked at this interval to see whether they can be closed. */
 const closeCheckIntervalMs = 100
+/** During shutdown, a new connection has this long to deliver its first request, which may be a callback that is already on its way. */
+const firstRequestTimeoutMs = 500
 /** How long a closing connection stays open, so that the last response can arrive and the client can close its side. */
 const lingerMs = 3_000
 
@@ -31,7 +35,7 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
 
   const trackConnections = (server: Server): void => {
     server.on('connection', (socket) => {
-      const connection: Connection = { unparsedBodyBytes: 0 }
+      const connection: Connection = { unparsedBodyBytes: 0, acceptedAt: performance.now() }
       connections.set(socket, connection)
       parseOneRequestAtATime(socket, connection)
       socket.once('close', () => connections.delete(socket))
@@ -50,6 +54,7 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       response.on('prefinish', () => limitSlowReader(socket, response))
       response.on('close', () => {
         connection.request = undefined
+        connection.acceptedAt = undefined
         // Resume in the next iteration of the event loop, so that other connections are served in between.
         if (socket.isPaused()) {
           setImmediate(() => socket.resume())
@@ -77,8 +82,8 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       }
     },
     /**
-     * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away. All
-     * other connections are closed when the grace period ends, if they are still open.
+     * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away
+     * unless they are new. All other connections are closed when the grace period ends, if they are still open.
      * @param gracePeriodMs The time for requests in flight to finish and for clients to read the responses.
      * @returns a function to call once all connections are closed.
      */
@@ -86,8 +91,9 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       const startedAt = performance.now()
       const closeEligibleConnections = (): void => {
         const isGracePeriodOver = performance.now() - startedAt > gracePeriodMs
-        for (const [socket, { request }] of connections) {
-          if (isGracePeriodOver || !request?.complete) {
+        for (const [socket, { request, acceptedAt }] of connections) {
+          const isNew = acceptedAt !== undefined && performance.now() - acceptedAt < firstRequestTimeoutMs
+          if (isGracePeriodOver || !(request?.complete || isNew)) {
             socket.destroy()
           }
         }
