@@ -1,0 +1,57 @@
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { setTimeout as delay } from 'node:timers/promises'
+import { describe, it } from 'vitest'
+import { expectNoMissedCallback } from '../../support/chaos/missed-callbacks.js'
+import { sized } from '../../support/chaos/size.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+
+const restarts = sized({ sample: 1, full: 5 })
+/** A checkout of the last release in which `npm ci` has run. */
+const firstRelease = process.env['TEST_LAST_RELEASE']
+
+withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
+  describe('on SQLite, every callback that is sent is recorded once', () => {
+    it.each(['SIGTERM', 'SIGKILL'] as const)('across %s and a restart', async (signal) => {
+      await expectNoMissedCallback({}, async (service) => {
+        for (let count = 0; count < restarts; count += 1) {
+          await service.stop(signal)
+          // The service stays down for longer than the vendor waits.
+          await delay(3_000)
+          await service.start()
+          await delay(4_000)
+        }
+      })
+    })
+
+    it('while another process holds the write lock for 5 s', async () => {
+      await expectNoMissedCallback({}, async ({ dataDirectory }) => {
+        const db = new DatabaseSync(join(dataDirectory, 'room-ledger.db'), { timeout: 30_000 })
+        db.exec('BEGIN IMMEDIATE')
+        await delay(5_000)
+        db.close()
+      })
+    })
+
+    it('during a backup and its restore', async () => {
+      await expectNoMissedCallback({}, async (service) => {
+        await service.stop('SIGTERM')
+        await service.start('--inbox-only')
+        await service.run('backup', 'backup')
+        await service.run('restore', 'backup', '--reason', 'Restore drill')
+        await service.stop('SIGTERM')
+        await service.start()
+      })
+    })
+
+    if (firstRelease === undefined) {
+      return console.log('NOT RUN: missed callbacks during an upgrade. Set TEST_LAST_RELEASE, see CONTRIBUTING.md')
+    }
+    it('during an upgrade from the last release', async () => {
+      await expectNoMissedCallback({ firstRelease }, async (service) => {
+        await service.stop('SIGTERM')
+        await service.start()
+      })
+    })
+  })
+})
