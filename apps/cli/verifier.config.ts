@@ -10,6 +10,17 @@ const banner = `// Verifies that a Room Ledger export is authentic and unmodifie
 const hashPolyfill = `var hash = (algorithm, data, encoding) =>
 	createHash(algorithm).update(data).digest(encoding === "buffer" ? undefined : encoding);`
 
+/** A polyfill for `Map.groupBy`, which Node added in 21. */
+const groupByPolyfill = `Map.groupBy ??= (items, getKey) => {
+	const groups = new Map();
+	for (const [index, item] of [...items].entries()) {
+		const key = getKey(item, index);
+		if (!groups.has(key)) groups.set(key, []);
+		groups.get(key).push(item);
+	}
+	return groups;
+};`
+
 const license = readFileSync('node_modules/safe-stable-stringify/LICENSE', 'utf8')
 
 /** The build for `npm run verifier`, which bundles `room-ledger verify` into one file that needs only Node. */
@@ -28,7 +39,7 @@ export default defineConfig({
       output: {
         entryFileNames: 'verify.mjs',
         banner,
-        intro: hashPolyfill,
+        intro: `${hashPolyfill}\n${groupByPolyfill}`,
         footer: `/*\nIncludes safe-stable-stringify.\n\n${license}*/\n`,
       },
     },
