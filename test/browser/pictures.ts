@@ -56,7 +56,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
 
   await page.goto(`${url}/overview`)
   await page.getByRole('region', { name: 'Top hosts' }).getByRole('listitem').first().waitFor()
-  await takeScreenshot('overview', 1000)
+  await takeScreenshot('overview', 1040)
 
   await page.goto(`${url}/rooms/${roomId}`)
   await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
@@ -64,7 +64,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
 
   await page.goto(`${url}/broadcasts`)
   await page.getByRole('table', { name: 'By owner' }).waitFor()
-  await takeScreenshot('broadcasts', 900)
+  await takeScreenshot('broadcasts', 1040)
 
   await page.goto(`${url}/audit`)
   await page.getByLabel('Room', { exact: true }).fill(roomId)
