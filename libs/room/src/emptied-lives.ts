@@ -26,7 +26,7 @@ export const getInitialLifecycle = ({ snapshot, emptied }: Pick<RoomState, 'snap
   snapshot?.from ?? emptied ?? initialLifecycle
 
 /** Updates the record of which broadcasts the retention policy has removed. Returns `previous` if the events show no further removals. */
-export const evolveEmptiedLives = (
+export const updateEmptiedLives = (
   previous: EmptiedLives | undefined,
   events: readonly { readonly type: string; readonly data: object }[],
 ): EmptiedLives | undefined => {

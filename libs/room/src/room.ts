@@ -1,5 +1,5 @@
 /** Folds the events of a room's stream into its state. */
-import { evolveEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
+import { updateEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { provesRoomWasRecreated } from './lost-lives.js'
 import {
@@ -49,7 +49,7 @@ export const evolveRoom = (state: RoomState, storedEvents: readonly RoomEvent[])
   const calls = eventsToScan.filter(isRequestOrOutcome)
   const reviews = eventsToScan.flatMap(extractReviews)
   const erasures = eventsToScan.filter(({ type }) => type === 'SubjectErased').length
-  const emptied = evolveEmptiedLives(state.emptied, eventsToScan)
+  const emptied = updateEmptiedLives(state.emptied, eventsToScan)
   const isRenumbered = emptied !== state.emptied
   if (
     state.snapshot &&

@@ -3,7 +3,7 @@ import { formatCount } from '../run-command.js'
 import { createNoteFinding, type DoctorFinding } from './finding.js'
 
 const maxListedErasures = 10
-const remedy = 'To remove it, migrate to a new server: see docs/how-to/remove-erased-data-from-eventstoredb.md'
+const remedy = 'To remove it, migrate to a new server: see docs/how-to/migrate-to-eventstoredb.md#remove-erased-data-from-disk'
 
 /** Reports the erasures whose data the server still has on disk, although the service masks it. */
 export const checkErasedDataOnDisk = async ({ store, maskedEvents }: OpenedStore): Promise<readonly DoctorFinding[]> => {

@@ -116,7 +116,7 @@ export const Notice = ({ title, children, role, tone = role ? 'bad' : 'info' }: 
 
 interface EmptyStateProps {
   readonly title: string
-  /** An icon makes the message prominent. Use one if the page has nothing else to show. */
+  /** Shown above the message. Set it if the message is the only content of the page. */
   readonly icon?: LucideIcon | undefined
   readonly children?: ReactNode
 }

@@ -2,7 +2,7 @@ import { forEachWithoutBlocking } from '#async'
 import { isRoomNotFound } from '#live-engine'
 import {
   createFirstSnapshot,
-  evolveEmptiedLives,
+  updateEmptiedLives,
   evolveOperations,
   getRoomStateInSegment,
   initialLifecycle,
@@ -26,7 +26,7 @@ export const foldRoomWithoutBlocking = async (stored: readonly RecordedEvent[]):
   await forEachWithoutBlocking(stored, (storedEvent) => {
     const event = readRoomEvents([storedEvent], isRoomNotFound)[0]!
     operations = evolveOperations(operations, event)
-    emptied = evolveEmptiedLives(emptied, [event])
+    emptied = updateEmptiedLives(emptied, [event])
     if (isFact(event)) {
       facts.push(toInMemoryFact(event))
     }
