@@ -122,7 +122,7 @@ describe('the CLI, when backing up or restoring a ledger', () => {
     expect(readFiles(movedTo)).toEqual(before)
     expect(readdirSync(pathTo('data')).toSorted()).toEqual([
       'audit-key.pem',
-      'inbox.db',
+      'inbox.db-lock',
       'notes.txt',
       'room-ledger.db',
       'room-ledger.db-lock',
