@@ -48,7 +48,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     return {
       sourceStream: category + outputStream.slice(separatorIndex),
       project: (events) => {
-        const handledEvents = events.filter(({ type, foreign }) => foreign === undefined && types.has(type))
+        const handledEvents = events.filter(({ type }) => types.has(type))
         processedCounts.set(definition.name, (processedCounts.get(definition.name) ?? 0) + handledEvents.length)
         return run(handledEvents)
       },

@@ -1,7 +1,7 @@
 import type { Json, JsonObject, RecordedEvent } from '#store'
 
 /** An event that a projection processes. */
-export interface SourceEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'id' | 'type' | 'foreign'> {
+export interface SourceEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'id' | 'type'> {
   readonly data: object
   readonly metadata: object
 }
