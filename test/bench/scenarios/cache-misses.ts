@@ -37,6 +37,8 @@ export const measureCacheMisses = async (bench: Bench): Promise<readonly Measure
 
   const service = await bench.service(directory, { EVENT_STORE_URL: server })
   await service.caughtUp()
+  // The baseline is warm from creating its rooms. Give the restarted service as many callbacks, or its CPU time would include compilation.
+  await createCallbackSender(bench, service, createSeries('w'))({ ...roomCreationLoad, count: rooms - warmUpCallbacks })
   const sendToService = createCallbackSender(bench, service, createSeries('s'), rooms)
   await sendToService({ connections: 32, count: warmUpCallbacks, ...noTimeLimit })
 

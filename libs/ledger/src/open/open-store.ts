@@ -91,8 +91,8 @@ const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, o
 }
 
 /**
- * Opens the event log, including foreign events, for a worker thread of a process that already has the store open. Throws the same errors as
- * `openStore`.
+ * Opens the event log, including foreign events, for a worker thread of a process that already has the store open. Throws the same errors
+ * as `openStore`.
  */
 export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
   settings.kind === 'sqlite'

@@ -6,7 +6,7 @@ import { readStreamFromLog, type EventStore, type ReadStreamOptions, type Record
 const inspectionTtlMs = 10_000
 
 /**
- * Makes reads of the given streams complete even if a limit, a truncation, or a deletion hides their events. The hidden events are then read
+ * Makes reads of the given streams complete even if a limit, a truncation, or a deletion hides their events. Those events are then read
  * from the log, which has them until the next scavenge. Otherwise, one setting on the server could undo an erasure or a legal hold.
  */
 export const withCompleteStateStreams = (store: EventStore, stateStreams: readonly string[]): EventStore => {

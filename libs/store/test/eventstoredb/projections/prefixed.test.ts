@@ -17,7 +17,14 @@ describe.each(esdbTestServers)('a projection with a prefix on $name', (engine) =
     await running.start()
     const event = numberedEvent(1, { type: 'Happened', data: { n: 1 }, metadata: { m: 2 } })
     await appendOk(store, 'input-1', [event])
-    const data = { streamId: 'input-1', eventId: event.id, eventType: 'Happened', sequenceNumber: 0, bodyRaw: '{"n":1}', metadataRaw: '{"m":2}' }
+    const data = {
+      streamId: 'input-1',
+      eventId: event.id,
+      eventType: 'Happened',
+      sequenceNumber: 0,
+      bodyRaw: '{"n":1}',
+      metadataRaw: '{"m":2}',
+    }
     const readEntries = () => Array.fromAsync(running.readEmitted('echo-1'))
     await expect.poll(readEntries).toMatchObject([{ stream: 'echo-1', data }])
     await running.rebuild('echo')
