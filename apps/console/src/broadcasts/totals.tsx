@@ -224,7 +224,6 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
   const isPartial = totals.withoutStatistics > 0
   return (
     <>
-      {' '}
       <dl className="pairs figures">
         <DescriptionItem
           name={texts.duration}

@@ -87,7 +87,7 @@ export const AccountWithAvatar = ({ account }: { readonly account: string | null
     {account && <Avatar account={account} />}
     <Id value={account ?? ''}>
       <AccountLink account={account} />
-    </Id>{' '}
+    </Id>
   </span>
 )
 
