@@ -9,6 +9,7 @@ import { importCallbacks, importLines } from '../ledger.js'
 import type { Measurement } from '../measurement.js'
 import { measureInRounds } from '../rounds.js'
 import { describePeakMemory } from '../traffic.js'
+import { waitUntilIdle } from '../idle.js'
 
 const server = process.env['TEST_EVENTSTORE_URL']
 
@@ -58,7 +59,7 @@ export async function* measureExpiredRooms(bench: Bench): AsyncGenerator<Measure
     const startedAt = performance.now()
     const service = await bench.service(directory, { ...toSettings(prefix), RETENTION_DAYS: '30' })
     const seconds = (performance.now() - startedAt) / 1000
-    await service.caughtUp()
+    await waitUntilIdle(service.pid)
     const memory = describePeakMemory(label, service)
     await service.stop()
     return { seconds, memory }

@@ -52,7 +52,7 @@ export async function* measureManyRooms(bench: Bench): AsyncGenerator<Measuremen
   const earlier = bench.release === undefined ? undefined : await measureRelease(bench.release)
   for (const [pass, { rate, p99 }] of Object.entries(current.passes)) {
     const baseline = earlier && { name: 'earlier release', values: [earlier.passes[pass].rate] }
-    const target = baseline && pass !== 'first pass' ? { atLeast: 5 } : undefined
+    const target = baseline && !bench.isQuick && pass !== 'first pass' ? { atLeast: 5 } : undefined
     yield { what: `${label}, ${pass}`, unit: '/s', values: [rate], baseline, target }
     yield { what: `${label}, ${pass}: p99`, unit: 'ms', values: [p99] }
   }
