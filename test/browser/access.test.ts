@@ -133,8 +133,9 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
     it('keeps the current page and browser history when a key is revoked and the user signs in with another key', async () => {
       const page = await open(readOnlyKey, '/rooms/seen?order=asc')
       await page.getByText('The owner is anna.').waitFor()
-      await restartWith({ [replacementKey]: ['rooms:read'] })
       await page.getByRole('link', { name: 'Operations' }).click()
+      // The page polls, so it notices the revocation by itself.
+      await restartWith({ [replacementKey]: ['rooms:read'] })
       await page.getByLabel('API key').fill(replacementKey)
       await page.getByRole('button', { name: 'Sign in' }).click()
       await page.getByRole('heading', { name: 'Operations', level: 1 }).waitFor()

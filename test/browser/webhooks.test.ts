@@ -66,7 +66,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await createRoomSteps(world).create('reported').set('Prefer', 'wait=10').expect(200)
       const page = await openConsole(browser, world, '/callbacks')
       await page.getByText(/^[1-9]\d* callbacks? in the last hour \([1-9]\d* in the last 5 minutes\)$/).waitFor()
-      const [, newestRow] = await page.getByRole('table', { name: 'Last received' }).getByRole('row').allTextContents()
+      const [, newestRow] = await page.getByRole('table', { name: 'Recent callbacks' }).getByRole('row').allTextContents()
       expect(newestRow).toMatch(/Live\.CallbackAfterCreateRoom.*reported.*Recorded.*\d\.\d s/)
       await page.close()
     })
