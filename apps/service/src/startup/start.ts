@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { getInboxPath, Inbox, InboxInUseError } from '#ledger/inbox'
-import { addSettingNameToStoreError, openLedger } from '#ledger/open'
+import { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
 import { applyProxySettings, openApiKeys, SettingsError, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
@@ -126,14 +126,18 @@ const wasDataDirUsed = ({ dataDir, eventStore }: Settings): boolean => {
 const openInbox = ({ settings: { dataDir, live }, logger }: StartContext): Inbox =>
   new Inbox({ dataDir, maxBytes: live.callbackInboxBytes, logger: logger.child({ context: 'inbox' }) })
 
-/** If another service is running on the same SQLite ledger, reports the ledger as being in use, which says more than the inbox. */
+/** If another service is running in this `DATA_DIR`, reports the problem with the SQLite ledger, which says more than the locked inbox. */
 const openInboxOfLedger = async (context: StartContext): Promise<Inbox> => {
   const { settings, logger } = context
   try {
     return openInbox(context)
   } catch (error) {
-    if (error instanceof InboxInUseError && settings.eventStore.kind === 'sqlite' && existsSync(`${settings.eventStore.path}-wal`)) {
-      await (await openLedger(settings, logger)).store.close()
+    if (error instanceof InboxInUseError && settings.eventStore.kind === 'sqlite') {
+      if (!existsSync(settings.eventStore.path)) {
+        await assertNoOtherLedger(settings)
+      } else if (existsSync(`${settings.eventStore.path}-wal`)) {
+        await (await openLedger(settings, logger)).store.close()
+      }
     }
     throw error
   }

@@ -1,6 +1,6 @@
 /** Opens the event store that the settings select. This is the only place that chooses between SQLite and EventStoreDB. */
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
-export { addSettingNameToStoreError, openLedger } from './open-ledger.js'
+export { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from './open-ledger.js'
 export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 export { isLedgerStream, ledgerStreams, nonRoomStreams, stateStreams } from './stream-formats.js'

@@ -48,7 +48,7 @@ export const openLedger = async (settings: Settings, logger: Logger, onWaiting?:
   }
 }
 
-const assertNoOtherLedger = async (settings: Settings): Promise<void> => {
+export const assertNoOtherLedger = async (settings: Settings): Promise<void> => {
   const problem = await detectMisplacedLedger(settings)
   if (problem) {
     throw new SettingsError([problem])
