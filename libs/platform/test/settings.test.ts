@@ -55,6 +55,7 @@ describe('loading the settings', () => {
         rateLimit: 200,
         callbackTokens: tokens,
         callbackPathSecret: undefined,
+        callbackInboxBytes: 1024 ** 3,
         callbackKeep: [],
         recordOnAir: false,
         callbackAllowedIps: undefined,

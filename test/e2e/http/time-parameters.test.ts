@@ -3,13 +3,24 @@ import document from '../../../docs/openapi.json' with { type: 'json' }
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const extraQueries = { '/v1/audit/export': 'format=csv&', '/v1/audit/owner': 'roomId=timed&', '/v1/audit/report': 'roomId=timed&' }
+const weekMs = 7 * 86_400_000
+
+/** Returns the other parameters that a route requires. */
+const getExtraQuery = (path: string, name: string): string =>
+  ({
+    '/v1/audit/activity': 'person=anna&',
+    '/v1/audit/evidence': 'roomId=timed&',
+    '/v1/audit/export': 'format=csv&',
+    '/v1/audit/owner': 'roomId=timed&',
+    '/v1/audit/report': 'roomId=timed&',
+    '/v1/broadcasts/series': name === 'from' ? `step=day&to=${Date.now() + weekMs}&` : `step=day&from=${Date.now() - weekMs}&`,
+  })[path] ?? ''
 
 /** The start of a URL for every time parameter of the API. */
 const timeUrls = Object.entries(document.paths).flatMap(([path, { get }]) =>
   (get?.parameters ?? [])
     .filter(({ name, schema }) => schema.format === 'date-time' || (name === 'after' && path === '/v1/events'))
-    .map(({ name }) => `${path.replace('{roomId}', 'timed').replace('{account}', 'anna')}?${extraQueries[path] ?? ''}${name}=`),
+    .map(({ name }) => `${path.replace('{roomId}', 'timed').replace('{account}', 'anna')}?${getExtraQuery(path, name)}${name}=`),
 )
 
 describe("the API's time parameters", () => {

@@ -21,7 +21,7 @@ const listExistingData = (dataDir: string, ledgerFile: string) => ({
 })
 
 /** Returns true for a mounted volume. In a container, files in the volume's parent directory may be lost when the container is removed. */
-const isVolume = (directory: string): boolean => statSync(directory).dev !== statSync(dirname(directory)).dev
+const isMountPoint = (directory: string): boolean => statSync(directory).dev !== statSync(dirname(directory)).dev
 
 /**
  * Chooses the directory to which a restore moves the existing data. Later erasures will not remove personal data from that directory, so
@@ -29,7 +29,12 @@ const isVolume = (directory: string): boolean => statSync(directory).dev !== sta
  * @param requested the value of `--move-to`
  * @throws UserError
  */
-export const chooseOldDataDestination = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
+export const chooseOldDataDestination = (
+  dataDir: string,
+  backupDirectory: string,
+  requested: string | undefined,
+  isVolume = isMountPoint,
+): string => {
   const dataPath = realpathSync(dataDir)
   const isNextToBackup = isVolume(dataPath) || checkDirectoryWritable(dirname(dataPath)) !== undefined
   if (requested === undefined && isNextToBackup && isVolume(backupDirectory)) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailableError, type RecordedEvent } from '#store'
+import { StoreUnavailableError, type EventLog, type RecordedEvent } from '#store'
 import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
 import { translateClientError } from '../../../src/eventstoredb/client-errors.js'
 import { parseEpochMarker, readEmitted, readEmittedFor } from '../../../src/eventstoredb/projections/read-emitted.js'
@@ -9,7 +9,6 @@ import {
   rethrowProjectionError,
 } from '../../../src/eventstoredb/projections/errors.js'
 import { parseLastHandledRevision, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
-import type { EsdbReader } from '../../../src/eventstoredb/read.js'
 
 const grpcError = (code: number, message: string): Error => Object.assign(new Error(message), { code })
 
@@ -91,7 +90,7 @@ describe('reading projection output', () => {
   })
   const createEmittedReader = (storedEntries: RecordedEvent[], epoch: number | undefined): Projections['readEmitted'] => {
     const reader = {
-      async *stream(_: string, { direction = 'forwards', from, limit = Infinity }: Parameters<EsdbReader['stream']>[1]) {
+      async *readStream(_: string, { direction = 'forwards', from, limit = Infinity }: Parameters<EventLog['readStream']>[1] = {}) {
         const forwards = direction === 'forwards'
         const ordered = forwards ? storedEntries : storedEntries.toReversed()
         const visible = ordered.filter(({ revision }) => from === undefined || (forwards ? revision >= from : revision <= from))
@@ -99,7 +98,7 @@ describe('reading projection output', () => {
           yield event
         }
       },
-    } as EsdbReader
+    } as EventLog
     return (stream, options) => readEmitted(reader, async (id) => (id === 6 ? epoch : undefined), stream, options)
   }
   const read = (storedEntries: RecordedEvent[], epoch: number | undefined, options?: ReadEmittedOptions): Promise<EmittedEvent[]> =>

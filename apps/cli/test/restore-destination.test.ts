@@ -1,18 +1,11 @@
-import * as fs from 'node:fs'
+import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { chooseOldDataDestination } from '../src/backup/move-aside.js'
 
-// A test cannot mount volumes, so every directory whose name ends in `-volume` reports a device of its own.
-vi.mock('node:fs', async (importOriginal) => {
-  const original = await importOriginal<typeof fs>()
-  const statSync = (path: string, options?: fs.StatSyncOptions) => {
-    const stats = original.statSync(path, options)
-    return stats && Object.assign(stats, { dev: /[^/]+-volume/.exec(path)?.[0] ?? 'container' })
-  }
-  return { ...original, statSync }
-})
+/** A test cannot mount volumes, so they are recognized by name. */
+const isVolume = (directory: string): boolean => directory.endsWith('-volume')
 
 const createDirectories = (backupPath: string) => {
   const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'room-ledger-destination-')))
@@ -28,13 +21,13 @@ describe('choosing a directory for the data that a restore replaces, when DATA_D
   it('selects a directory next to the backup', () => {
     const { dataDir, backup } = createDirectories('backups-volume/monday')
 
-    expect(dirname(chooseOldDataDestination(dataDir, backup, undefined))).toBe(dirname(backup))
+    expect(dirname(chooseOldDataDestination(dataDir, backup, undefined, isVolume))).toBe(dirname(backup))
   })
 
   it("requires --move-to if the backup is also a volume, so that the data is not moved to the container's file system", () => {
     const { dataDir, backup } = createDirectories('backup-volume')
 
-    expect(() => chooseOldDataDestination(dataDir, backup, undefined)).toThrow('--move-to')
-    expect(chooseOldDataDestination(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
+    expect(() => chooseOldDataDestination(dataDir, backup, undefined, isVolume)).toThrow('--move-to')
+    expect(chooseOldDataDestination(dataDir, backup, join(backup, 'replaced'), isVolume)).toBe(join(backup, 'replaced'))
   })
 })
