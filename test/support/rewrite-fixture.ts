@@ -18,8 +18,8 @@ export const createInstance = (
   const deps = { ...fixture.dependencies, store: { ...store, compact: undefined }, retryPolicy: { initialMs: 3_600_000 } }
   const items = destroyedRoomIds.map((roomId) => ({ roomId, updatedAt: '2020-01-01T00:00:00.000Z' }))
   const roomIndex = { waitFor: async () => true, listRooms: () => ({ items, nextCursor: null }) } as never
-  const erasures = createAccountErasureService({ ...deps, loadCursorEncoder: async () => () => '' })
   const retention = createRetentionService({ ...deps, roomIndex, days: 30, scope: 'all', ...overrides })
+  const erasures = createAccountErasureService({ ...deps, retention, loadCursorEncoder: async () => () => '' })
   onTestFinished(retention.stop)
   return { erasures, retention, holds: new LegalHoldService({ ...deps, erasures, retention }) }
 }
@@ -42,4 +42,29 @@ export const appendDrafts = async (store: EventStore, stream: string, drafts: re
   for (const chunk of chunkForAppend(events, () => 500)) {
     await store.append(stream, chunk, 'any')
   }
+}
+
+/** Records one broadcast with `length` events. Its updates share a few times, and its only handover is on the last page. */
+export const recordLongLife = ({ store, account }: ErasureFixture, roomId: string, length: number): Promise<void> =>
+  appendDrafts(store, `room-${roomId}`, [
+    ['RoomCreated', { roomId, owner: account, info: {} }, 0],
+    ...Array.from({ length: length - 3 }, (_, index): EventDraft => [
+      'RoomUpdated',
+      { roomId, info: { roomName: `Part ${index}` } },
+      1 + (index % 97),
+    ]),
+    ['OwnerChanged', { roomId, from: account, to: 'ben' }, 100],
+    ['RoomDestroyed', { roomId, cause: 'DestroyByUser' }, 101],
+  ])
+
+/** Wraps a store so that `interrupt` runs before the first append to a stream. */
+export const beforeAppendTo = (store: EventStore, target: string, interrupt: () => Promise<unknown>): EventStore => {
+  let interruption: Promise<unknown> | undefined
+  const append: EventStore['append'] = async (stream, events, expected) => {
+    if (stream === target) {
+      await (interruption ??= interrupt())
+    }
+    return store.append(stream, events, expected)
+  }
+  return { ...store, append }
 }

@@ -3,6 +3,7 @@ import { createConsumerStore, createFeed } from '#feed'
 import {
   containsAccount,
   createAccountErasureService,
+  createRetentionService,
   describeUnerasedData,
   isRefusal,
   type AccountErasureService,
@@ -12,6 +13,7 @@ import {
   type RecordedErasure,
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
+import { withForeignEvents } from '#store'
 import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
 import { logger } from './logger.js'
 import { createProgressReporter } from './progress.js'
@@ -49,24 +51,27 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   )
   const exiting = new AbortController()
   try {
-    if (!options.dryRun) {
-      await drainLocalInbox(settings, { store, now, ledger })
-    }
     const feed = createFeed({ store })
     // It is safe to delete the read-model databases, because the service rebuilds them when it starts.
     const removeDerivedFiles = async (): Promise<void> =>
       ['directory', 'audit'].forEach((name) => removeReadModelFile(settings.dataDir, name))
-    const erasures = createAccountErasureService({
-      store,
+    const rewriteDeps = {
+      store: withForeignEvents(store),
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
-      adminAccount: settings.live.adminAccount,
-      loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
       // Stop retrying when the command exits. A failed erasure resumes the next time the command is run or the service starts.
       shutdownSignal: exiting.signal,
       logger,
-    })
+    }
+    const retention = createRetentionService({ ...rewriteDeps, days: 0 })
+    exiting.signal.addEventListener('abort', () => void retention.stop())
+    const { adminAccount } = settings.live
+    const erasures = createAccountErasureService({ ...rewriteDeps, retention, adminAccount, loadCursorEncoder: feed.getCursorEncoder })
+    if (!options.dryRun) {
+      // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
+      await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume().then(retention.resume))
+    }
     const consumers = (streams?: typeof webhookStreamNames) =>
       createConsumerStore({ store, locate: feed.locate, now, ...(streams && { streams }) })
     const remaining = () =>

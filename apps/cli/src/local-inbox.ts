@@ -14,13 +14,16 @@ import { formatCount, UserError } from './run-command.js'
 
 /**
  * Records the callbacks that a stopped service left in its inbox.
+ * @param prepare Called once the inbox is locked, before the first callback is recorded.
  * @throws UserError if a service is using the inbox
  */
-export const drainLocalInbox = async (settings: Settings, localLedger: LocalLedger): Promise<void> => {
+export const drainLocalInbox = async (settings: Settings, localLedger: LocalLedger, prepare: () => Promise<void>): Promise<void> => {
   try {
     const inbox = new Inbox({ dataDir: settings.dataDir, maxBytes: 0, logger })
     const receiver = createLocalReceiver(settings, localLedger)
-    await drainInbox({ inbox, receiver, sdkAppId: settings.live.sdkAppId, logger }).finally(() => inbox.close())
+    await prepare()
+      .then(() => drainInbox({ inbox, receiver, sdkAppId: settings.live.sdkAppId, logger }))
+      .finally(() => inbox.close())
   } catch (error) {
     throw error instanceof InboxInUseError ? new UserError(`${error.message}. Nothing was changed.`, { cause: error }) : error
   }

@@ -2,7 +2,12 @@ import { readFileSync, readdirSync, rmSync, mkdtempSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { Inbox } from '#ledger/inbox'
+import { openSqliteEventStore } from '#store/sqlite'
+import { ErasureJournal } from '../../../libs/ledger/src/erasure/erasure-journal.js'
 import { callProgram } from '../../../test/support/call-program.js'
+import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/on-air-steps.js'
+import { silentLogger } from '../../../test/support/test-logger.js'
 import { readAccounts } from '../src/read-accounts.js'
 
 const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>
@@ -47,6 +52,28 @@ it('erases an account from all data files while the service is stopped, and prin
   expect(JSON.parse(erasure.stdout)).toMatchObject({ status: 'done', rooms: 1, events: 1, reason: 'Asked for' })
   expect(findFilesContaining('xyzzy')).toEqual([])
   expect(JSON.parse((await run('erase', 'xyzzy', '--reason', 'x', '--dry-run')).stdout)).toMatchObject({ rooms: 0, events: 0 })
+})
+
+it('finishes an interrupted erasure before it drains the inbox, so that a new broadcast keeps its room ID', async () => {
+  const { directory, run } = createLedger()
+  const [roomId, account, time] = ['live_annabelle', 'annabelle', 1774546156000]
+  const oldBroadcast = [buildCreateCallback(roomId, account, time), buildDestroyCallback(roomId, time + 1_000)]
+  writeFileSync(join(directory, 'callbacks.ndjson'), oldBroadcast.map((body) => JSON.stringify(body)).join('\n'))
+  await run('import', 'callbacks.ndjson')
+  const receivedAt = new Date(time + 9_000).toISOString()
+  const store = await openSqliteEventStore(join(directory, 'room-ledger.db'))
+  await new ErasureJournal(store, () => receivedAt).begin('e1', { account, reason: 'Asked for', by: { kind: 'apiKey', id: 'admin' } })
+  await store.close()
+  const inbox = new Inbox({ dataDir: directory, maxBytes: 1e6, logger: silentLogger })
+  const body = JSON.stringify(buildCreateCallback(roomId, account, time + 9_000))
+  await inbox.add({ sdkAppId: 1400000000, callback: { body, receivedAt, receivedFrom: '127.0.0.1' } })
+  await inbox.close()
+
+  expect(await run('erase', 'someone-else', '--reason', 'Asked for')).toMatchObject({ code: 0 })
+
+  const reopened = await openSqliteEventStore(join(directory, 'room-ledger.db'))
+  onTestFinished(reopened.close)
+  expect(await Array.fromAsync(reopened.readStream(`room-${roomId}`))).toMatchObject([{ type: 'RoomCreated', revision: 0 }])
 })
 
 it('erases the accounts listed in a file, skips an account in use, and prevents erased data from being imported again', async () => {

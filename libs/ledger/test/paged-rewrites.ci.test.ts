@@ -7,26 +7,12 @@ import {
   openErasureFixture,
   pollOptions,
   serializeEvents,
-  type ErasureFixture,
 } from '../../../test/support/erasure-fixture.js'
 import { withWriteFault } from '../../../test/support/faulty-store.js'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { eventsPerPage } from '../src/erasure/stream-pages.js'
 import { findEventDefect } from '../src/open/find-defect.js'
-import { appendDrafts, createInstance, request, type EventDraft } from '../../../test/support/rewrite-fixture.js'
-
-/** Records one broadcast with `length` events. Its updates share a few times, and its only handover is on the last page. */
-const recordLongLife = ({ store, account }: ErasureFixture, roomId: string, length: number): Promise<void> =>
-  appendDrafts(store, `room-${roomId}`, [
-    ['RoomCreated', { roomId, owner: account, info: {} }, 0],
-    ...Array.from({ length: length - 3 }, (_, index): EventDraft => [
-      'RoomUpdated',
-      { roomId, info: { roomName: `Part ${index}` } },
-      1 + (index % 97),
-    ]),
-    ['OwnerChanged', { roomId, from: account, to: 'ben' }, 100],
-    ['RoomDestroyed', { roomId, cause: 'DestroyByUser' }, 101],
-  ])
+import { appendDrafts, createInstance, recordLongLife, request, type EventDraft } from '../../../test/support/rewrite-fixture.js'
 
 const toLeaves = (events: readonly RecordedEvent[]): string[] => events.map((event) => toMerkleLeaf(event).leaf)
 const listUpdatesInOrder = (events: readonly RecordedEvent[]): unknown[] => {

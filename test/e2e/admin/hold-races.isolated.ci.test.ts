@@ -2,19 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { openErasureFixture, pollOptions } from '../../support/erasure-fixture.js'
 import { withWriteFault } from '../../support/faulty-store.js'
-import { createInstance, request } from '../../support/rewrite-fixture.js'
-
-/** Wraps a store so that `interrupt` runs before the first append to a stream. */
-const beforeAppendTo = (store: EventStore, target: string, interrupt: () => Promise<unknown>): EventStore => {
-  let interruption: Promise<unknown> | undefined
-  const append: EventStore['append'] = async (stream, events, expected) => {
-    if (stream === target) {
-      await (interruption ??= interrupt())
-    }
-    return store.append(stream, events, expected)
-  }
-  return { ...store, append }
-}
+import { beforeAppendTo, createInstance, request } from '../../support/rewrite-fixture.js'
 
 describe('a legal hold that is placed on a second instance', () => {
   const setUp = async () => {

@@ -54,11 +54,18 @@ export const emptyStreams = async (context: BatchContext, streams: readonly Expi
 /** Empties a room in several writes. Safe to repeat after a failure at any point. */
 export const emptyLongRoom = async (context: BatchContext, room: RoomExpiry): Promise<void> => {
   const { store, job } = context
+  if (!store.lockStream) {
+    // Without a lock, the room could be created again between two writes, so all its streams change in one.
+    return emptyShortRooms(context, [room])
+  }
   using locks = new DisposableStack()
   for (const { stream } of room.streams.filter(({ target }) => target !== undefined)) {
-    locks.use(store.lockStream?.(stream))
+    locks.use(store.lockStream(stream))
   }
   const hasStarted = job.done > 0
+  if (hasStarted) {
+    job.addStartedRoom(room.roomId)
+  }
   if (hasStarted || !(await isUsedAgain(store, room))) {
     await emptyStreams(context, room.streams)
   }
@@ -70,13 +77,13 @@ export const emptyShortRooms = async (context: BatchContext, rooms: readonly Roo
   const groups = Map.groupBy(rooms, ({ streams }) => Math.floor((eventCount += countExpiredEvents(streams)) / eventsPerPage))
   for (const group of groups.values()) {
     await context.job.rewritePage(async () => {
-      const replacements: EventReplacement[] = []
+      const replacements: EventReplacement[][] = []
       for (const room of group) {
         for (const expired of (await isUsedAgain(context.store, room)) ? [] : room.streams) {
-          replacements.push(...(await Array.fromAsync(readReplacements(context, expired))))
+          replacements.push(await Array.fromAsync(readReplacements(context, expired)))
         }
       }
-      return replacements
+      return replacements.flat()
     })
   }
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
-import { getRoomIdOfStream } from '#room'
+import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
@@ -166,10 +166,12 @@ export class ErasurePlanner {
     return { rooms: blockersByRoom.size, events, mentions, mentionItems, blockers, holdIds: [...holdIds], coverage, renamedStreams, scan }
   }
 
-  /** Plans again if the holds have changed, or if a room that would be renamed has new events. Otherwise, returns the same plan. */
+  /** Plans again if the holds have changed, if a room names the account in a new event, or if a room that would be renamed has one. */
   async refresh(subject: ErasureSubject, plan: ErasurePlan): Promise<ErasurePlan> {
     const coverage = await HoldCoverage.load(this.#store)
     let isCurrent = isDeepStrictEqual(coverage.holds, plan.coverage.holds)
+    const newMatches = await this.scan(subject, createEmptyScan(plan.scan.position))
+    isCurrent &&= !newMatches.streams.values().some((stream) => stream.startsWith(roomStreamPrefix))
     for (const [stream, revision] of plan.renamedStreams) {
       isCurrent &&= (await readLastVisibleEvent(this.#store, stream))?.revision === revision
     }

@@ -12,6 +12,7 @@ import { ErasureJournal, type ErasureRequest, type PendingErasure } from './eras
 import { ErasurePlanner, type ErasureCounts, type ErasurePlan, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
 import { ErasureRecorder } from './erasure-recorder.js'
 import type { AccountScan } from './find-account.js'
+import type { RetentionService } from './retention.js'
 import { replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from './rewrite-job.js'
 import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
@@ -23,6 +24,8 @@ export type { ErasureCounts, ErasureRequest, RecordedErasure }
 const unconfirmedTtlMs = 3_600_000
 
 export interface AccountErasureServiceDeps extends RewriteRunnerDeps {
+  /** The retention service of the same process. An erasure never overlaps its batches. */
+  readonly retention?: Pick<RetentionService, 'mutex' | 'finishBatches'>
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
   /** Loads the function that converts an event to its cursor in the event feed. */
@@ -106,14 +109,18 @@ export class AccountErasureService {
     this.#history = new ErasureHistory(store, stamp)
     this.#planner = new ErasurePlanner(deps)
     this.#deliveryPause = new DeliveryPause(deps.withDeliveriesPaused)
-    this.#runner = new RewriteRunner(deps, {
-      failureMessage: 'Could not complete an erasure',
-      recorder: new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder),
-      listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
-      loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
-      continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
-      compact: (compactFiles) => this.#compact(compactFiles),
-    })
+    this.#runner = new RewriteRunner(
+      deps,
+      {
+        failureMessage: 'Could not complete an erasure',
+        recorder: new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder),
+        listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
+        loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
+        continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
+        compact: (compactFiles) => this.#compact(compactFiles),
+      },
+      deps.retention?.mutex,
+    )
   }
 
   /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
@@ -243,10 +250,11 @@ export class AccountErasureService {
     return (await this.list()).find((erasure) => erasure.erasureId === erasureId)
   }
 
-  /** Runs a task once no other erasure is unfinished. Deliveries resume only if everything succeeds. */
+  /** Runs a task once no other erasure or retention batch is unfinished. Deliveries resume only if everything succeeds. */
   #runExclusively<Result>(task: () => Promise<Result>): Promise<Result> {
     return this.#runner.withLock(async () => {
       await this.#runner.finishUnfinished()
+      await this.#deps.retention?.finishBatches()
       const result = await task()
       await this.#deliveryPause.end()
       return result

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { livesEmptiedEventType } from '#room'
-import { isSharedStore, pauseFor } from '#store'
+import { isSharedStore, pauseFor, StoreUnavailableError } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { isRefusal } from '../refusal.js'
 import { expiredRoomStreamPrefix } from '../streams.js'
@@ -22,7 +22,7 @@ import {
 import { inspectBatches } from './interrupted-batches.js'
 import { createLocalTaskRunner } from './log-tasks.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
-import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
+import { defaultTakeoverCheckMs, RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
 import { toPages } from './stream-pages.js'
 
 interface RetentionDeps extends RewriteRunnerDeps {
@@ -34,7 +34,8 @@ interface RetentionDeps extends RewriteRunnerDeps {
    * in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
-  readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
+  /** Finds the destroyed rooms. It is not needed to finish interrupted batches. */
+  readonly roomIndex?: Pick<RoomIndex, 'listRooms' | 'waitFor'>
   /** Finds old events with an index. Default: a search of the whole log. */
   readonly readOldEvents?: OldEventReader
   /** Waits until the other instances have read the journal, so that they report a new cutoff before its data disappears. */
@@ -57,8 +58,8 @@ const roomsPerBatch = 200
 const callbacksPerBatch = 5_000
 /** Another instance's batch that has emptied nothing counts as abandoned after this long. */
 const maxIdleBatchAgeMs = 5 * 60_000
-/** A batch checks the holds before each room, so a new hold waits only for the room in flight. The limit applies if its instance has died. */
-const maxHoldWaitMs = 30_000
+/** A batch that may be running on another instance is taken over only after it has emptied nothing for this long. */
+const takeoverQuietMs = 3_000
 
 const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(expiredOnAirStreamSuffix)
 
@@ -68,11 +69,11 @@ const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoom
  */
 export const createRetentionService = (deps: RetentionDeps) => {
   const stopping = new AbortController()
-  const { store, stamp, logger, days, scope = 'rooms', roomIndex } = deps
+  const { store, stamp, logger, days, scope = 'rooms', roomIndex, takeoverCheckMs = defaultTakeoverCheckMs } = deps
   const { runLogTask = createLocalTaskRunner(store), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
   const journal = new ErasureJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
-  const runMutex = new KeyedMutex()
+  const mutex = new KeyedMutex()
   const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
   /** What each batch has emptied since the last log line. It is keyed by batch ID, so that a batch that ends twice counts once. */
   const unloggedBatches = new Map<string, { readonly rooms: number; readonly events: number }>()
@@ -91,13 +92,34 @@ export const createRetentionService = (deps: RetentionDeps) => {
     },
   })
 
+  const mayRunElsewhere = ({ erasureId, requestedAt }: PendingBatch): boolean =>
+    !runner.getJob(erasureId) && isSharedStore(store) && Date.parse(stamp.now()) - Date.parse(requestedAt) < maxIdleBatchAgeMs
+
+  /** Waits until the batches have ended, or until no instance has rewritten events for `quietMs`. Returns those that have not ended. */
+  const waitForBatches = async (batches: readonly PendingBatch[], quietMs: number): Promise<readonly PendingBatch[]> => {
+    let remaining = batches
+    let lastRewrite: bigint | undefined
+    let deadline = performance.now() + quietMs
+    while (remaining.length > 0 && performance.now() < deadline && !stopping.signal.aborted) {
+      await pauseFor(pollIntervalMs, stopping.signal)
+      const rewrite = await store.syncRewrites?.()
+      if (rewrite !== lastRewrite || remaining.some(({ erasureId }) => runner.getJob(erasureId)?.phase === 'rewriting')) {
+        lastRewrite = rewrite
+        deadline = performance.now() + quietMs
+      }
+      const pendingIds = new Set((await journal.listPendingBatches()).map(({ erasureId }) => erasureId))
+      remaining = remaining.filter(({ erasureId }) => pendingIds.has(erasureId))
+    }
+    return remaining
+  }
+
   /** An interrupted batch records what it has emptied, and completes a half-emptied room. The next run finds the rest again. */
   const loadUnfinished = async (): Promise<readonly RewriteWork[]> => {
     const work: RewriteWork[] = []
-    for (const { batch, emptied, recordedCount } of await inspectBatches(store, await journal.listPendingBatches())) {
+    const pending = await journal.listPendingBatches()
+    const batches = pending.some(mayRunElsewhere) ? await waitForBatches(pending, Math.min(takeoverQuietMs, takeoverCheckMs)) : pending
+    for (const { batch, emptied, recordedCount } of await inspectBatches(store, batches)) {
       const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
-      const mayBeRunning =
-        !isOwnBatch && isSharedStore(store) && Date.parse(stamp.now()) - Date.parse(batch.requestedAt) < maxIdleBatchAgeMs
       // Releases up to 2093a91 did not mark their batches as finished, so a batch whose events all have records is complete.
       if (emptied.length > recordedCount || (emptied.length > 0 && (isOwnBatch || batch.longRoom))) {
         const step: BatchStep = async (context) => {
@@ -105,7 +127,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
           await (batch.longRoom && emptyLongRoom(context, batch.longRoom))
         }
         work.push(toWork(batch, step))
-      } else if (emptied.length > 0 || !mayBeRunning) {
+      } else if (emptied.length > 0 || !mayRunElsewhere(batch)) {
         await journal.endBatch(batch)
       }
     }
@@ -148,6 +170,9 @@ export const createRetentionService = (deps: RetentionDeps) => {
 
   /** Yields the rooms that were destroyed before the cutoff, oldest first. Waits for the index to catch up, so that no room is missed. */
   async function* listDestroyedRooms(cutoff: string): AsyncGenerator<string> {
+    if (!roomIndex) {
+      return
+    }
     let cursor: string | undefined
     let head = await store.head()
     while (!stopping.signal.aborted) {
@@ -178,7 +203,13 @@ export const createRetentionService = (deps: RetentionDeps) => {
       if (stopping.signal.aborted) {
         return
       }
-      await runner.withLock(() => run(batch))
+      await runner.withLock(async () => {
+        // A failed erasure may have left a room half renamed. On a shared store, a rename is atomic.
+        if (!isSharedStore(store) && (await journal.listPending()).length > 0) {
+          throw new StoreUnavailableError('An interrupted erasure must finish first')
+        }
+        await run(batch)
+      })
     }
   }
 
@@ -200,7 +231,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
   }
 
   const runOnce = (): Promise<void> =>
-    runMutex.runExclusive('run', async () => {
+    mutex.runExclusive('run', async () => {
       if (days === 0) {
         return
       }
@@ -228,6 +259,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
         }
       },
     },
+    mutex,
   )
   const task = new PeriodicTask({
     runOnStart: true,
@@ -250,22 +282,22 @@ export const createRetentionService = (deps: RetentionDeps) => {
     },
     /** Waits for the batches that any instance is running now, because they may not have seen a new hold. @throws StoreUnavailableError */
     waitForRunningBatches: async (): Promise<void> => {
-      const deadline = performance.now() + maxHoldWaitMs
-      const isWorthWaiting = ({ erasureId }: PendingBatch): boolean =>
-        performance.now() < deadline || runner.getJob(erasureId)?.phase === 'rewriting'
-      let running = await journal.listPendingBatches()
-      while (running.some(isWorthWaiting) && !stopping.signal.aborted) {
-        await pauseFor(pollIntervalMs, stopping.signal)
-        const pendingIds = new Set((await journal.listPendingBatches()).map(({ erasureId }) => erasureId))
-        running = running.filter(({ erasureId }) => pendingIds.has(erasureId))
+      const stalled = await waitForBatches(await journal.listPendingBatches(), takeoverCheckMs)
+      // A half-emptied room is completed despite a hold, so that must happen before the hold is acknowledged.
+      if (stalled.some(({ longRoom }) => longRoom)) {
+        await runner.withLock(() => runner.finishUnfinished())
+        runner.compactInBackground()
       }
     },
+    mutex,
+    /** Finishes the interrupted batches. The caller must hold the rewrite lock of `mutex`. @throws StoreUnavailableError */
+    finishBatches: (): Promise<void> => runner.finishUnfinished(),
     start: (): void => task.start(),
     /** Waits for the current batch to finish or stop. It does not wait for compaction, which can take much longer. */
     stop: async (): Promise<void> => {
       stopping.abort()
       void task.stop()
-      await runMutex.runExclusive('run', async () => undefined)
+      await mutex.runExclusive('run', async () => undefined)
     },
   }
 }

@@ -85,6 +85,11 @@ export class RewriteJob {
     this.done += 1
   }
 
+  /** Registers a room that an earlier attempt has left half changed. */
+  addStartedRoom(roomId: string): void {
+    this.#startedRooms.add(roomId)
+  }
+
   /**
    * Writes one page of replacements. A stream that moves must be complete within the page.
    * @param computePage Called again if the events change before they are written.

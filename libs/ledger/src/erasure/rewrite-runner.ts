@@ -1,12 +1,13 @@
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
 import type { JournalEntry } from './erasure-journal.js'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { LogTaskRunner } from './log-tasks.js'
 import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
 
 const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
+export const defaultTakeoverCheckMs = 30_000
 
 export interface RewriteRunnerDeps extends RewriteJobDeps {
   /** Runs searches of the log. Default: they run on the current thread. */
@@ -42,9 +43,6 @@ export interface RewritePolicy {
   compact(compactFiles: () => Promise<unknown>): Promise<void>
 }
 
-/** Erasure and retention share a lock per store. Both read events and write them back, so one could restore what the other has removed. */
-const mutexes = new WeakMap<EventStore, KeyedMutex>()
-
 /**
  * Runs erasures and retention batches (docs/adr/021-erasure.md). Every step is safe to repeat, so a retry, the next startup, and another
  * instance all resume in the same way: they run the journal's unfinished work again.
@@ -58,12 +56,12 @@ export class RewriteRunner {
   readonly #jobs = new Map<string, RewriteJob>()
   #retryTimer: NodeJS.Timeout | undefined
 
-  constructor(deps: RewriteRunnerDeps, policy: RewritePolicy) {
+  /** @param mutex Shared by erasure and retention. Both write back events that they have read, so one could undo the other's work. */
+  constructor(deps: RewriteRunnerDeps, policy: RewritePolicy, mutex = new KeyedMutex()) {
     this.#deps = deps
     this.#policy = policy
     this.#backoff = new Backoff(deps.retryPolicy ?? defaultRetryPolicy)
-    this.#mutex = mutexes.get(deps.store) ?? new KeyedMutex()
-    mutexes.set(deps.store, this.#mutex)
+    this.#mutex = mutex
   }
 
   getJob(erasureId: string): RewriteJob | undefined {
@@ -165,7 +163,7 @@ export class RewriteRunner {
 
   /** Takes over work that is unfinished at two consecutive checks, if no event was rewritten between them. */
   #watchForAbandonedWork(): void {
-    const { store, takeoverCheckMs = 30_000, shutdownSignal, logger } = this.#deps
+    const { store, takeoverCheckMs = defaultTakeoverCheckMs, shutdownSignal, logger } = this.#deps
     let previous = { ids: [] as readonly string[], lastRewrite: -1n }
     const check = new PeriodicTask({
       intervalMs: takeoverCheckMs,
