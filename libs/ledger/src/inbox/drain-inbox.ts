@@ -2,10 +2,11 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { forEachConcurrent } from '#async'
 import type { ParsedCallback } from '#live-engine'
-import { LogReplacedError, markErrorAsSensitive, StoreUnavailableError } from '#store'
+import { LogReplacedError, markErrorAsSensitive, StoreUnavailableError, StreamAccessDeniedError } from '#store'
 import { getCallbackLane, getCallbackStream } from '../callbacks/parse-callback.js'
 import type { CallbackReceipt, ImportReceipt } from '../callbacks/receipt.js'
 import type { CallbackReceiver } from '../callbacks/receive-callbacks.js'
+import { retryIfDenied } from '../callbacks/retry-if-denied.js'
 import type { InboxEntry } from './inbox-file.js'
 import type { Inbox } from './inbox.js'
 
@@ -106,15 +107,18 @@ const splitByStream = (callbacks: readonly ParsedCallback[]): readonly (readonly
 /** If the store works but rejects a run, finds the callback at fault and quarantines it, so that it blocks no other. */
 const recordOrQuarantine = async (options: DrainOptions, run: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
   try {
-    return await options.receiver.record(run, true)
+    return await retryIfDenied(() => options.receiver.record(run, true))
   } catch (error) {
-    if (error instanceof StoreUnavailableError || error instanceof LogReplacedError) {
+    // If the store denies access to every stream, quarantining fails too, and the callback stays in the inbox.
+    const isDenied = error instanceof StreamAccessDeniedError
+    if ((error instanceof StoreUnavailableError && !isDenied) || error instanceof LogReplacedError) {
       throw error
     }
     if (run.length > 1) {
       return (await Array.fromAsync(run, (callback) => recordOrQuarantine(options, [callback]))).flat()
     }
-    const receipt = await options.receiver.quarantine(run[0]!, 'its event could not be appended')
+    const why = isDenied ? "the event store denies access to the room's stream" : 'its event could not be appended'
+    const receipt = await options.receiver.quarantine(run[0]!, why)
     options.logger.error({ err: markErrorAsSensitive(error) }, 'A callback from the inbox could not be appended, and was quarantined')
     return [receipt]
   }

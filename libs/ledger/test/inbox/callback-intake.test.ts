@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getInboxPath } from '#ledger/inbox'
-import { StoreUnavailableError, StreamDeleted, type EventStore } from '#store'
-import { buildCreateCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
+import { StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
+import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, giftHook, openIntake } from './intake-fixture.js'
 
@@ -108,6 +108,26 @@ describe('the callback intake', () => {
     await intake.flush()
 
     expect(await listStreams(store)).toEqual(['room-a', `callbackQuarantine-${quarantine}`, 'room-b'])
+  })
+
+  it('quarantines a member callback without its body, and drains the rest, if an ACL denies access to its room', async () => {
+    const store = createMemoryStore()
+    const { send, start, intake } = openIntake(createDataDir())
+    await Promise.all([send(buildMemberCallback('denied', 'Enter', ['passer-by'], time)), send(create('b'))])
+
+    start({
+      ...store,
+      readStream: (stream, options) => {
+        if (stream === 'room-denied') {
+          throw new StreamAccessDeniedError(stream, 'Access denied')
+        }
+        return store.readStream(stream, options)
+      },
+    })
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual([expect.stringMatching(/^callbackQuarantine-/), 'room-b'])
+    expect(JSON.stringify(await Array.fromAsync(store.readAll(), ({ data, metadata }) => [data, metadata]))).not.toContain('passer-by')
   })
 
   it('quarantines a backlog that was received for another application, even with the inbox disabled', async () => {
