@@ -27,6 +27,11 @@ export class CacheInvalidation {
     return version < (stream === undefined ? this.#version : (this.#versionsByStream.get(stream) ?? this.#versionOfAll))
   }
 
+  /** Lists the streams that were invalidated after `version` was read. */
+  listOutdated(version: number): OutdatedStreams {
+    return version < this.#versionOfAll ? 'all' : [...this.#versionsByStream.keys()].filter((stream) => this.isOutdated(version, stream))
+  }
+
   invalidate(streams: OutdatedStreams): void {
     this.#version += 1
     if (streams === 'all' || this.#versionsByStream.size + streams.length > maxTrackedStreams) {

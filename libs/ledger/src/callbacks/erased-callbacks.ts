@@ -2,14 +2,14 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { readLastOwnEvent, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
+import { readLastOwnEvent, readFirstOwnEvent, StreamAccessDeniedError, StreamDeleted, type EventStore, type RecordedEvent } from '#store'
 import { erasureJournalStream } from '../erasure/erasure-journal.js'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallbackEvidence } from '../erasure/rules/stored-callback.js'
 import { callbackStreams, erasuresStream } from '../streams.js'
 import { isPassthroughCallback } from './raw-callback.js'
 
-/** How long the list of erased callbacks stays cached after the last batch of an import. */
+/** How long the list of erased callbacks stays cached after the last batch of an import or a drain. */
 const cacheTtlMs = 60_000
 const eventsPerYield = 1_000
 /**
@@ -27,7 +27,14 @@ interface CallbackIdentity {
 }
 
 /** The room IDs of the erased callbacks, keyed by callback command and timestamp. */
-type ErasedCallbacks = ReadonlyMap<string, readonly string[]>
+type ErasedCallbacks = Map<string, Set<string>>
+
+/** The versions are those of the store's cache invalidation. */
+interface ErasedCallbackScan {
+  readonly callbacks: ErasedCallbacks
+  readonly scannedVersion: number
+  updatedVersion: number
+}
 
 const toKey = ({ command, time = '' }: CallbackIdentity): string => `${command} ${time}`
 
@@ -78,13 +85,12 @@ const matchesRoomId = (erasedRoomId: string, roomId: string): boolean => {
   return new RegExp(`^${parts.join(wildcard)}$`, 's').test(roomId)
 }
 
-const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> => {
-  const roomIdsByKey = new Map<string, string[]>()
+const addErasedCallbacks = async (roomIdsByKey: ErasedCallbacks, events: AsyncIterable<RecordedEvent>): Promise<void> => {
   let scanned = 0
-  for await (const event of store.readAll({ prefixes: callbackStreams })) {
+  for await (const event of events) {
     for (const identity of event.metadata['erasure'] === undefined ? [] : identifyEvent(event)) {
-      const roomIds = roomIdsByKey.get(toKey(identity)) ?? []
-      roomIds.push(identity.roomId ?? '')
+      const roomIds = roomIdsByKey.get(toKey(identity)) ?? new Set()
+      roomIds.add(identity.roomId ?? '')
       roomIdsByKey.set(toKey(identity), roomIds)
     }
     scanned += 1
@@ -92,7 +98,34 @@ const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> 
       await yieldToEventLoop()
     }
   }
-  return roomIdsByKey
+}
+
+const scanLog = async (store: EventStore): Promise<ErasedCallbackScan> => {
+  const { version } = store.invalidation
+  const callbacks: ErasedCallbacks = new Map()
+  await addErasedCallbacks(callbacks, store.readAll({ prefixes: callbackStreams }))
+  return { callbacks, scannedVersion: version, updatedVersion: version }
+}
+
+/** Reads the streams that were rewritten since the last update. Returns false if the log must be scanned again instead. */
+const updateScan = async (store: EventStore, scan: ErasedCallbackScan): Promise<boolean> => {
+  const { version } = store.invalidation
+  const streams = store.invalidation.listOutdated(scan.updatedVersion)
+  if (streams === 'all') {
+    return false
+  }
+  try {
+    for (const stream of streams.filter((name) => callbackStreams.some((prefix) => name.startsWith(prefix)))) {
+      await addErasedCallbacks(scan.callbacks, store.readStream(stream))
+    }
+  } catch (error) {
+    if (error instanceof StreamAccessDeniedError || error instanceof StreamDeleted) {
+      return false
+    }
+    throw error
+  }
+  scan.updatedVersion = version
+  return true
 }
 
 /** Returns true if an account was being erased at any moment since the given time. */
@@ -115,20 +148,37 @@ export type ErasedCallbackTest = (callback: ParsedCallback) => boolean
  * them. With `receivedSince`, nothing is loaded if all erasures ended before that time, because a later callback is new data.
  */
 export const createErasedCallbackFinder = (store: EventStore) => {
-  const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
+  const cache = new LRUCache<'scan', ErasedCallbackScan>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
+  /** Saves reading the journal for each page of a drain. */
+  let journalCheck: { readonly since: string; readonly version: number; readonly hasErased: boolean } | undefined
+
+  const hasErased = async (since: string | undefined): Promise<boolean> => {
+    if (since === undefined) {
+      return (await readFirstOwnEvent(store, erasuresStream)) !== undefined
+    }
+    const { version } = store.invalidation
+    if (journalCheck?.since !== since || journalCheck.version !== version) {
+      journalCheck = { since, version, hasErased: await hasErasedSince(store, since) }
+    }
+    return journalCheck.hasErased
+  }
 
   return async (receivedSince?: string): Promise<ErasedCallbackTest> => {
-    if (!(await (receivedSince === undefined ? readFirstOwnEvent(store, erasuresStream) : hasErasedSince(store, receivedSince)))) {
+    await store.syncRewrites?.()
+    if (!(await hasErased(receivedSince))) {
       return () => false
     }
-    await store.syncRewrites?.()
-    const { version } = store.invalidation
-    const erasedCallbacks = cache.get(version) ?? (await readErasedCallbacks(store))
-    cache.set(version, erasedCallbacks)
+    const cachedScan = cache.get('scan')
+    // An import cannot use an update, because it may repeat old events that a truncated stream no longer returns.
+    const isCurrent =
+      cachedScan &&
+      (receivedSince === undefined ? !store.invalidation.isOutdated(cachedScan.scannedVersion) : await updateScan(store, cachedScan))
+    const scan = isCurrent ? cachedScan : await scanLog(store)
+    cache.set('scan', scan)
 
     const isErased = (identity: CallbackIdentity | undefined): boolean => {
-      const erasedRoomIds = identity && erasedCallbacks.get(toKey(identity))
-      return erasedRoomIds?.some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
+      const erasedRoomIds = identity && scan.callbacks.get(toKey(identity))
+      return erasedRoomIds?.values().some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
     }
     return (callback) => identifyCallback(callback).some(isErased) || isErased(identifyOnAirEvent(callback))
   }

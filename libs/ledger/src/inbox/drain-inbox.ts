@@ -45,13 +45,13 @@ export const drainInbox = async (options: DrainOptions): Promise<void> => {
   if (oldestReceivedAt === null) {
     return
   }
-  // A slow append may have succeeded after its callback went to the inbox, and an erasure may since have changed the event's ID.
-  const isErased = await receiver.loadErased(oldestReceivedAt)
 
   let drainedCount = 0
   // The first page does not count, because it may have waited for the outage to end.
   let slowStartEndsAt = Infinity
   while (inbox.hasBacklog && !options.signal?.aborted) {
+    // A slow append may have succeeded after its callback went to the inbox, and an erasure may since have changed the event's ID.
+    const isErased = await receiver.loadErased(oldestReceivedAt)
     const isSlowStart = drainedCount < slowStart.callbacks && performance.now() < slowStartEndsAt
     const entries = inbox.readOldest(isSlowStart ? slowStart.pageSize : pageSize)
     if (entries.length === inbox.backlog.waiting) {

@@ -1,11 +1,12 @@
+import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { getInboxPath } from '#ledger/inbox'
-import { StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
+import { createNonRoomEvent, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { createDataDir, giftHook, openIntake } from './intake-fixture.js'
+import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
 
 const time = Date.now() - 3_600_000
 const create = (roomId: string) => buildCreateCallback(roomId, 'anna', time)
@@ -128,6 +129,33 @@ describe('the callback intake', () => {
 
     expect(await listStreams(store)).toEqual([expect.stringMatching(/^callbackQuarantine-/), 'room-b'])
     expect(JSON.stringify(await Array.fromAsync(store.readAll(), ({ data, metadata }) => [data, metadata]))).not.toContain('passer-by')
+  })
+
+  it('drops the callbacks that are erased during a drain, and scans the log only once', async () => {
+    const erase = async (roomId: string): Promise<void> => {
+      const metadata = { source: 'callback', occurredAt: new Date(time).toISOString(), erasure: { id: roomId } }
+      await store.append(`room-${roomId}`, [{ id: randomUUID(), type: 'RoomCreated', data: { roomId }, metadata }], 'any')
+      await store.append('erasures', [createNonRoomEvent('ErasureRequested', { erasureId: roomId }, now())], 'any')
+      store.invalidation.invalidate([`room-${roomId}`])
+    }
+    // Rooms 0 and 20 begin the first two pages.
+    const store = createStore(async (append, stream) => {
+      if (stream === 'room-0' || stream === 'room-20') {
+        await erase(stream === 'room-0' ? 'a_erased:1' : 'b_erased:2')
+      }
+      return append()
+    })
+    const readAll = vi.spyOn(store, 'readAll')
+    const { send, start, intake } = openIntake(createDataDir())
+    const roomIds = [...Array.from({ length: 40 }, (_, index) => String(index)), 'a_anna', 'b_anna']
+    await Promise.all(roomIds.map((roomId) => send(create(roomId))))
+
+    start(store)
+    await intake.flush()
+
+    const scanCount = readAll.mock.calls.length
+    expect((await listStreams(store)).filter((stream) => stream.includes('anna'))).toEqual([])
+    expect(scanCount).toBe(1)
   })
 
   it('quarantines a backlog that was received for another application, even with the inbox disabled', async () => {
