@@ -172,6 +172,9 @@ export interface ExclusiveAccess {
    */
   readonly lockStream: (stream: string) => Disposable
 
+  /** Returns true while `lockStream` delays the appends to any stream. */
+  readonly hasLockedStreams: () => boolean
+
   /**
    * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime.
    *

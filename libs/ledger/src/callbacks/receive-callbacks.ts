@@ -117,6 +117,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     loadErased,
     presence,
     onAirStreams: streams,
+    hasLockedStreams: (): boolean => deps.store.hasLockedStreams?.() ?? false,
 
     /** Sets the function to call when a callback leaves a room in a state that should be checked with the vendor. */
     onUncertainRoom: (listener: (roomId: string) => void): void => {

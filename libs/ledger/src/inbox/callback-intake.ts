@@ -31,18 +31,19 @@ interface PendingCallback {
   readonly receivedAt: string
   readonly arrivalTick: number
   /** On the clock of `performance.now()`. */
-  readonly deadline: number
+  readonly arrivalTime: number
   readonly resolve: (receipt: IntakeReceipt | Promise<IntakeReceipt>) => void
   append?: Promise<CallbackReceipt>
 }
 
-const storeTimeoutMs = 1_000
 const tickMs = 50
 /**
- * The timeout also requires this many timer ticks, so that a pause of this process is not mistaken for a slow store. A single timer would
+ * The timeout also requires a number of timer ticks, so that a pause of this process is not mistaken for a slow store. A single timer would
  * fire right after the pause, before the store had a chance to respond.
  */
-const minTimeoutTicks = 7
+const storeTimeout = { ms: 1_000, ticks: 7 }
+/** An erasure can lock a stream for seconds. This timeout applies to all callbacks, because they may be queued behind that stream's. */
+const lockedStreamTimeout = { ms: 200, ticks: 3 }
 /** How much longer to wait for the store if the inbox cannot help. The vendor waits 2 s in total. */
 const lastResortTimeoutMs = 700
 /** Appends continue after their timeout. This limit bounds their memory while the store hangs and the inbox is full. */
@@ -113,7 +114,7 @@ export class CallbackIntake {
       return this.append(this.receiver, parsed)
     }
     return new Promise((resolve) => {
-      const callback = { incoming, parsed, receivedAt, arrivalTick: this.tick, deadline: performance.now() + storeTimeoutMs, resolve }
+      const callback = { incoming, parsed, receivedAt, arrivalTick: this.tick, arrivalTime: performance.now(), resolve }
       this.pending.add(callback)
       if (this.receiver && !inbox.hasBacklog) {
         this.tryStore(this.receiver, callback)
@@ -161,8 +162,9 @@ export class CallbackIntake {
   private checkTimeout(): void {
     this.tick += 1
     const [oldest] = this.pending
-    if (oldest && this.tick - oldest.arrivalTick >= minTimeoutTicks && performance.now() >= oldest.deadline) {
-      this.divertPending(new StoreUnavailableError('The store has not taken a callback within 1 s'))
+    const timeout = this.receiver?.hasLockedStreams() ? lockedStreamTimeout : storeTimeout
+    if (oldest && this.tick - oldest.arrivalTick >= timeout.ticks && performance.now() - oldest.arrivalTime >= timeout.ms) {
+      this.divertPending(new StoreUnavailableError(`The store has not taken a callback within ${timeout.ms} ms`))
     }
   }
 

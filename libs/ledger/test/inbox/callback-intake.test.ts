@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import fc from 'fast-check'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { getInboxPath } from '#ledger/inbox'
 import { createNonRoomEvent, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
+import { openSqliteEventStore } from '#store/sqlite'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
@@ -156,6 +158,31 @@ describe('the callback intake', () => {
     const scanCount = readAll.mock.calls.length
     expect((await listStreams(store)).filter((stream) => stream.includes('anna'))).toEqual([])
     expect(scanCount).toBe(1)
+  })
+
+  it('moves callbacks to the inbox after 200 ms while an erasure locks a stream', async () => {
+    const store = await openSqliteEventStore(join(createDataDir(), 'store.db'))
+    onTestFinished(() => store.close())
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { send, start, intake, inbox } = openIntake(createDataDir())
+    const [add, readOldest] = [vi.spyOn(inbox, 'add'), vi.spyOn(inbox, 'readOldest')]
+    start(store)
+
+    {
+      using _lock = store.lockStream!('room-a')
+      // The second callback arrives while the drain waits for the lock.
+      for (const [index, roomId] of ['a', 'b'].entries()) {
+        const receipt = send(create(roomId))
+        vi.advanceTimersByTime(250)
+        expect(add).toHaveBeenCalledTimes(index + 1)
+        expect(await receipt).toMatchObject({ kind: 'inbox' })
+        await expect.poll(() => readOldest).toHaveBeenCalled()
+      }
+    }
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual(['room-a', 'room-b'])
   })
 
   it('quarantines a backlog that was received for another application, even with the inbox disabled', async () => {

@@ -245,6 +245,7 @@ export const createSqliteEventStore = (
         }
         return retryWhileBusy(() => rewriteBatch(replacements))
       }),
+    hasLockedStreams: () => streamLocks.isAnyLocked,
     lockStream: (stream) => {
       groupCommit.flush()
       return streamLocks.acquire(stream)

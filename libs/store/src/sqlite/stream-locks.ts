@@ -18,6 +18,10 @@ export class StreamLocks {
     return cleanup
   }
 
+  get isAnyLocked(): boolean {
+    return this.#locks.size > 0
+  }
+
   isLocked(stream: string): boolean {
     return this.#locks.has(stream)
   }
