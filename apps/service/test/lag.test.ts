@@ -20,6 +20,6 @@ describe('the indexLag field of list responses', () => {
     ['is being rebuilt', { position: -1n, caughtUp: false }, { indexLag: 10 }],
   ])('has the correct value when the room index %s (status %o, expected %o)', async (_, status, expected) => {
     const [store, ledger, roomIndex] = [{ head: async () => 9n }, { lastWrittenPosition: () => 7n }, { status: () => status }] as never[]
-    expect(await new ReadConsistencyService(store!, ledger!, roomIndex!).indexLag()).toEqual(expected)
+    expect(await new ReadConsistencyService(store!, ledger!, roomIndex!, {} as never).indexLag()).toEqual(expected)
   })
 })

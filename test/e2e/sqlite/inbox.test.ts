@@ -99,6 +99,16 @@ describe('callbacks while another program locks the store', () => {
     await expect.poll(() => listForwarded('late'), { timeout: 15_000 }).toEqual(callbacks)
   })
 
+  it('are never missing from a CSV', async () => {
+    const download = () => world.api('get', '/v1/broadcasts?format=csv')
+    await whileStoreIsLocked(world, async () => {
+      await sendCallbacks(world, buildCreateCallback('exported', 'anna', minute(0)))
+      await download().expect(503).expect('Retry-After', /\d/)
+    })
+
+    await download().expect(200, /exported/)
+  })
+
   it('get a 503 that names the limit once the inbox is full, and the others are kept', async () => {
     const send = (index: number) => world.callback({ ...buildCreateCallback(`big-${index}`, 'anna', start), Padding: 'x'.repeat(240_000) })
     await whileStoreIsLocked(world, async () => {

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
+import { CallbackIntake } from '#ledger/inbox'
 import { withTimeout } from '#platform'
 import type { EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
@@ -37,6 +38,7 @@ export class ReadConsistencyService {
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    private readonly intake: CallbackIntake,
   ) {
     this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex })
   }
@@ -54,7 +56,7 @@ export class ReadConsistencyService {
   /**
    * Waits for the room index, and measures its lag. The lag is measured before the query, because an index that catches up during the query
    * does not make the result complete.
-   * @param options.mustBeComplete Waits for every event in the log, including those of other instances, or returns an error result.
+   * @param options.mustBeComplete Waits for this instance's inbox and for every event in the log, or returns an error result.
    */
   async beginIndexRead(options: {
     readonly minPosition: string | undefined
@@ -65,13 +67,24 @@ export class ReadConsistencyService {
     if (refusal) {
       return refusal
     }
-    if (options.mustBeComplete && !(await this.roomIndex.catchUp(maxCatchUpWaitMs))) {
+    if (options.mustBeComplete && !(await this.catchUpWithInbox())) {
       return { refused: 'not-caught-up' }
     }
     const startPosition = this.roomIndex.position()
     const { indexLag = 0 } = options.mustBeComplete ? {} : await this.indexLag(lastWrittenPosition)
     // The position moves backward if a rebuild starts during the request.
     return { getLag: () => indexLag + calculateReadModelLag(this.roomIndex.position(), startPosition) || undefined }
+  }
+
+  /** Waits until the callbacks in the inbox are recorded, and the whole log is indexed. Returns false if that fails or takes too long. */
+  private async catchUpWithInbox(): Promise<boolean> {
+    const deadline = performance.now() + maxCatchUpWaitMs
+    try {
+      await withTimeout(maxCatchUpWaitMs, () => this.intake.flush())
+    } catch {
+      return false
+    }
+    return this.roomIndex.catchUp(Math.max(1, Math.ceil(deadline - performance.now())))
   }
 
   /** Measures the lag of the room index. It queries the store only if the index is catching up or has not reached `requiredPosition`. */
