@@ -38,7 +38,7 @@ const apiTimeoutMs = 4_500
 const callbacksTimeoutMs = 2_000
 const lastWritesTimeoutMs = 500
 /** Steps that wait for an unresponsive store are abandoned this long after the signal. That is safe, because a crash would be too. */
-const deadlinesMs = { background: 6_500, checkpoint: 7_500, close: 8_300 }
+const deadlinesMs = { background: 6_500, forwarding: 7_000, checkpoint: 7_500, close: 8_300 }
 /** A short backlog is recorded before the service becomes ready. A longer one drains in the background. */
 const startupDrainTimeoutMs = 2_000
 
@@ -114,7 +114,7 @@ export class LifecycleService {
     const finishBy = (deadlineMs: number, step: Promise<unknown>): Promise<unknown> =>
       Promise.race([step, delay(Math.max(lastWritesTimeoutMs, startedAt + deadlineMs - performance.now()), undefined, { ref: false })])
 
-    // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted.
+    // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted and forwarded.
     const backgroundStopped = this.stopBackgroundWork()
     await Promise.all([http.closeApi(apiTimeoutMs), finishBy(apiTimeoutMs, backgroundStopped)])
 
@@ -125,27 +125,33 @@ export class LifecycleService {
     ])
 
     // 3. Stop recording callbacks. A backlog stays in the inbox until the next startup.
-    await withTimeout(lastWritesTimeoutMs, () => Promise.all([this.gateway.intake.stop(), this.receiver.presence.stop()])).catch(
-      () => undefined,
-    )
+    const recordingStopped = withTimeout(lastWritesTimeoutMs, () =>
+      Promise.all([this.gateway.intake.stop(), this.receiver.presence.stop()]),
+    ).catch(() => undefined)
+
+    // 4. Forward the last stored callbacks. If the next process runs with --inbox-only, it cannot read them, and a restore would lose them.
+    const forwardingStopped = recordingStopped
+      .then(() => withTimeout(outboundTimeoutMs, () => this.deliveries.stopForwarding()))
+      .catch(() => undefined)
+    await finishBy(deadlinesMs.forwarding, forwardingStopped)
+    this.erasureSync.stop()
     this.gateway.receivedLog.stop()
 
-    // 4. Sign a final checkpoint, now that nothing else is written.
+    // 5. Sign a final checkpoint, now that nothing else is written.
     await finishBy(deadlinesMs.checkpoint, this.checkpointSigner.stop())
 
-    // 5. Close the vendor client, the read models, and the store.
+    // 6. Close the vendor client, the read models, and the store.
     await finishBy(deadlinesMs.close, Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()]))
   }
 
   /** Stops the background jobs. It also ends event streams and long polls, which would otherwise keep the HTTP server open. */
   private async stopBackgroundWork(): Promise<void> {
     this.shutdownSignal.abort()
-    this.erasureSync.stop()
     this.readModelMonitor.stop()
-    // Deliveries save their progress when they stop. An unavailable store must not keep the service from exiting.
-    const deliveriesStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
+    // Webhooks save their progress when they stop. An unavailable store must not keep the service from exiting.
+    const webhooksStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stopWebhooks()).catch(() => undefined)
     this.feed.stop()
     setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
-    await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), deliveriesStopped])
+    await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), webhooksStopped])
   }
 }

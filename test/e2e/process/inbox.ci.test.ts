@@ -125,3 +125,16 @@ it('accepts callbacks before EventStoreDB responds, keeps them through a crash, 
   await expect.poll(async () => (await call(`${url}/v1/callbacks`, 'GET')).body.inbox.waiting, { timeout: 20_000 }).toBe(0)
   expect((await store.events(`room-${time}-`)).map(({ stream }) => stream.split('-')[2])).toEqual(['SIGKILL', 'SIGTERM', 'last'])
 })
+
+it('forwards the callbacks that it stores during shutdown', async () => {
+  const { startInProcess, listForwarded } = await setUp('sqlite')
+  const { url, stop } = await startInProcess()
+  const callback = buildCreateCallback('a', 'anna', time)
+  // A recent health check keeps the port open for the closing notice.
+  await fetch(`${url}/health/callbacks`)
+
+  const [, status] = await Promise.all([stop(), send(url, callback)])
+
+  expect(status).toBe(200)
+  expect(listForwarded()).toEqual([callback])
+})

@@ -1,6 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { CallbackForwarder } from '#feed/deliveries'
+import { withTimeout } from '#platform'
 import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
+
+const forwardingCatchUpTimeoutMs = 1_000
 
 /** The single place that starts, stops, and pauses webhook deliveries and callback forwarding. */
 @Injectable()
@@ -25,9 +28,15 @@ export class DeliveriesService {
     this.forwarding.start()
   }
 
-  /** Stops all deliveries and closes their connections. */
-  async stop(): Promise<void> {
-    await Promise.all([this.httpClient.closeAfter(this.webhooks.stop()), this.forwarding.stop()])
+  /** Stops webhook deliveries and closes their connections. */
+  async stopWebhooks(): Promise<void> {
+    await this.httpClient.closeAfter(this.webhooks.stop())
+  }
+
+  /** Waits briefly for the stored callbacks to be forwarded, and stops forwarding. The rest are forwarded after the next startup. */
+  async stopForwarding(): Promise<void> {
+    await withTimeout(forwardingCatchUpTimeoutMs, () => this.forwarding.catchUp()).catch(() => undefined)
+    await this.forwarding.stop()
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import type { ProxySettings } from '#outbound'
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
+import { pauseFor } from '#store'
 import type { ForwardResult } from './best-effort-forwarder.js'
 import {
   createCallbackSource,
@@ -39,6 +40,7 @@ interface CallbackForwarderOptions extends CallbackSourceDeps {
 }
 
 const retryDelays = { first: 1_000, max: 60_000 }
+const catchUpPollIntervalMs = 25
 
 /**
  * Forwards vendor callbacks to other backends. Typically, these backends received the callbacks directly before the ledger was installed.
@@ -119,6 +121,18 @@ export const createCallbackForwarder = ({
   const findNextCallback = async (after: string, lane?: string): Promise<string | null> => {
     const { items } = await createCallbackSource(sourceDeps).read({ after, lane, limit: 500, waitMs: 0, signal: shutdown.signal })
     return items[0] ? toDisplayCursor(items[0].cursor) : null
+  }
+  const hasCallbacksToSend = async (): Promise<boolean> => {
+    for await (const { state } of readTargetStates()) {
+      if (instanceId !== undefined && state.by !== null && state.by !== instanceId) {
+        continue
+      }
+      const hasSlowLane = Object.keys(state.lanes).length > listFailingStreams(state).length
+      if (hasSlowLane || (await findNextCallback(state.place)) !== null) {
+        return true
+      }
+    }
+    return false
   }
 
   return {
@@ -216,6 +230,15 @@ export const createCallbackForwarder = ({
           now: new Date().toISOString(),
         }),
       )
+    },
+    /**
+     * Waits until the stored callbacks have been forwarded, or until `stop`. Ignores failing streams, and targets that another instance serves.
+     * @throws StoreUnavailableError
+     */
+    catchUp: async (): Promise<void> => {
+      while (!shutdown.signal.aborted && (await hasCallbacksToSend())) {
+        await pauseFor(catchUpPollIntervalMs, shutdown.signal)
+      }
     },
     stop: async (): Promise<void> => {
       shutdown.abort()

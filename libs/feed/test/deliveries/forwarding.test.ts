@@ -75,6 +75,15 @@ describe('callback forwarding', () => {
     await expect.poll(forwarding.measureLag).toMatchObject([{ seconds: 0 }])
   })
 
+  it('catches up with the stored callbacks without waiting for a failing room', async () => {
+    const { delivered, forwarding, record } = await createFixture((body) => (body === 'bad' ? 500 : 200))
+    await record('a', 'bad', 1)
+    await record('b', 'one', 2)
+    await record('b', 'two', 3)
+    await forwarding.catchUp()
+    expect(delivered).toHaveLength(2)
+  })
+
   it('blocks only the room with a failing callback, and resumes when that callback is skipped', async () => {
     const { delivered, forwarding, record, name } = await createFixture((body) => (body === 'bad' ? 500 : 200))
     await record('a', 'bad', 1)
