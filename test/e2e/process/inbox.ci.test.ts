@@ -13,6 +13,7 @@ import { startReceiver } from '../../support/receiver.js'
 import { startService } from '../../support/sandbox.js'
 import { buildTestSettings, createApiCaller, sdkAppId, token, writeKey } from '../../support/test-settings.js'
 import { openTestStore } from '../../support/test-store.js'
+import { unknownHost } from '../../support/unreachable.js'
 
 const time = Date.now() - 60_000
 
@@ -137,4 +138,15 @@ it('forwards the callbacks that it stores during shutdown', async () => {
 
   expect(status).toBe(200)
   expect(listForwarded()).toEqual([callback])
+})
+
+it("keeps accepting callbacks at startup while the store's host name does not resolve", async () => {
+  const { launch } = await setUp('eventstoredb')
+  const PORT = String(await findFreePort())
+  const program = launch(['serve'], { PORT, EVENT_STORE_URL: `esdb://${unknownHost}:2113?tls=false` })
+
+  await expect.poll(program.stderr, { timeout: 60_000 }).toContain('could not be resolved')
+
+  expect(program.stderr()).toContain('Waiting for the store')
+  await expect.poll(() => send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time)), { timeout: 60_000 }).toBe(200)
 })

@@ -28,13 +28,22 @@ export interface Resources {
 /**
  * Opens the event store, the signing key, and the read models.
  * @param whileWaiting A task to run on the main thread while the worker thread starts.
+ * @param options.waitsForHost See `OpenStoreOptions`.
  */
-export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
+export const openResources = async (
+  settings: Settings,
+  logger: Logger,
+  whileWaiting: () => Promise<unknown>,
+  { waitsForHost = false } = {},
+): Promise<Resources> => {
   const { dataDir, eventStore } = settings
   // Write to stderr, as for other startup failures, so that the message is visible at any log level.
   const reportWaiting = (message: string): void =>
     void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for the store to become available\n`)
-  const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), reportWaiting)
+  const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), {
+    onWaiting: reportWaiting,
+    waitsForHost,
+  })
   try {
     const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))
     // Earlier releases kept these files directly in DATA_DIR.

@@ -85,7 +85,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
   const { settings, logger } = context
   // A new DATA_DIR may be a mistake, so nothing is accepted into it until the ledger has confirmed the settings.
   const earlyInbox = wasDataDirUsed(settings) ? cleanup.adopt(await openInboxOfLedger(context), (inbox) => inbox.close()) : undefined
-  const opening = openResources(settings, logger, importApp)
+  const opening = openResources(settings, logger, importApp, { waitsForHost: earlyInbox !== undefined })
 
   try {
     using untilStarted = new DisposableStack()

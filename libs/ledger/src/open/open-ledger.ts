@@ -10,19 +10,22 @@ import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store
 
 /**
  * Opens the configured ledger, and initializes it if it is new.
- * @param onWaiting see `OpenStoreOptions`
  * @throws SettingsError if the settings may have been meant for another ledger, or if the ledger belongs to a different application. With
  *   the wrong application, reconciliation would mark every room as destroyed.
  * @throws Error with the setting's name if the store cannot be opened
  */
-export const openLedger = async (settings: Settings, logger: Logger, onWaiting?: OpenStoreOptions['onWaiting']): Promise<OpenedStore> => {
+export const openLedger = async (
+  settings: Settings,
+  logger: Logger,
+  waitOptions: Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost'> = {},
+): Promise<OpenedStore> => {
   const { eventStore } = settings
   // Opening the store creates the database file if it is missing, so look for another ledger first. If the database is gone but its
   // `-head` file remains, the store reports the data loss itself.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) {
     await assertNoOtherLedger(settings)
   }
-  const opened = await openStore(eventStore, { logger, onWaiting }).catch(async (error: Error) => {
+  const opened = await openStore(eventStore, { logger, ...waitOptions }).catch(async (error: Error) => {
     if (error instanceof UnreadableLedgerError || (error instanceof UnusableStoreFileError && error.reason === 'newerFormat')) {
       throw new SettingsError([{ variable: 'EVENT_STORE_URL', message: `names a ledger that cannot be read. ${error.message}` }])
     }

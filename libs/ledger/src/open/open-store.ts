@@ -41,6 +41,8 @@ export interface OpenStoreOptions {
    * wait.
    */
   readonly onWaiting?: ((message: string) => void) | undefined
+  /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
+  readonly waitsForHost?: boolean | undefined
 }
 
 /**
@@ -61,7 +63,10 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
   }
 }
 
-const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, onWaiting }: OpenStoreOptions): Promise<OpenedStore> => {
+const openAdapter = async (
+  settings: EventStoreSettings,
+  { logger, retryForMs, onWaiting, waitsForHost }: OpenStoreOptions,
+): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
     const store = filterForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
@@ -73,7 +78,7 @@ const openAdapter = async (settings: EventStoreSettings, { logger, retryForMs, o
     store: serverStore,
     projections,
     rewritten,
-  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting })
+  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost })
   const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,

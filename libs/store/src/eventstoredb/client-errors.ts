@@ -102,6 +102,11 @@ export const translateClientError = (error: unknown, stream?: string): unknown =
 export const isServerStarting = (error: unknown): boolean =>
   error instanceof StoreUnavailableError && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
 
+/** Returns true if the server's host name did not resolve. Either the name is wrong, or it belongs to a container that is stopped. */
+export const isHostUnresolved = (error: unknown): boolean =>
+  error instanceof StoreUnavailableError && error.cause instanceof Error && unresolvedHostMessage.test(error.cause.message)
+
+const unresolvedHostMessage = /name resolution failed/i
 const defaultConnectionHint = 'Check host, port, tls, and tlsCAFile in the connection string, and make sure that the server is running'
 
 /**
@@ -116,7 +121,7 @@ const diagnoseMisconfiguration = (error: unknown): string | undefined => {
   if (/wrong version number/i.test(message)) {
     return 'The server does not use TLS. A server in insecure mode needs tls=false in the connection string'
   }
-  if (/name resolution failed/i.test(message)) {
+  if (unresolvedHostMessage.test(message)) {
     return 'The host name could not be resolved. Check the host in the connection string, and that DNS is available'
   }
   return undefined

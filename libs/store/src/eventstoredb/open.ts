@@ -5,7 +5,7 @@ import { diagnoseCertificates } from './certificate.js'
 import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
-import { isServerStarting } from './client-errors.js'
+import { isHostUnresolved, isServerStarting } from './client-errors.js'
 import { withStreamPrefix } from './prefixed-store.js'
 import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
@@ -28,6 +28,8 @@ export interface EsdbEventStoreOptions {
    * after the first failure, and then once a minute.
    */
   readonly onWaiting?: ((message: string) => void) | undefined
+  /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
+  readonly waitsForHost?: boolean | undefined
 }
 
 const waitingReportIntervalMs = 60_000
@@ -50,7 +52,7 @@ const retryAtStartupForMs = 6_000
  * await running.start()
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
-  const { connectionString, prefix, stateStreams = [], logger, retryForMs = 10_000, onWaiting } = options
+  const { connectionString, prefix, stateStreams = [], logger, retryForMs = 10_000, onWaiting, waitsForHost } = options
   const connection = openEsdbConnection(connectionString, logger)
   if (hasCredentialsWithoutTls(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
@@ -67,7 +69,8 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
         await connection.close()
         throw new StoreUnavailableError(`EventStoreDB store: cannot connect. ${certificateProblem}`, { cause: error })
       }
-      if (!onWaiting || !isServerStarting(error)) {
+      const mayRecover = isServerStarting(error) || (waitsForHost && isHostUnresolved(error))
+      if (!onWaiting || !mayRecover) {
         await connection.close()
         throw error
       }
