@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
 import type { CallbackReceiver, RetentionService, Reconciler } from '#ledger'
+import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
@@ -16,7 +17,7 @@ import { FEED } from './feed/tokens.js'
 import { ProjectionWatchdog } from './health/projection-watchdog.js'
 import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
-import type { Resources } from './infrastructure/resources.js'
+import { reportWaiting, type Resources } from './infrastructure/resources.js'
 import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
 import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
@@ -65,18 +66,22 @@ export class LifecycleService {
     @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
   ) {}
 
-  /** Starts the service and returns its URL. Until step 4, callbacks go to the inbox. If a step fails, the caller closes the store. */
-  async start(http: HttpServer): Promise<string> {
+  /**
+   * Starts the service and returns its URL. Until step 4, callbacks go to the inbox. If a step fails, the caller closes the store.
+   * @param options.waitsForStore Retries a step during a store outage, so that a port that is already open stays open.
+   */
+  async start(http: HttpServer, { waitsForStore = false } = {}): Promise<string> {
     const { store, projections, roomIndex, auditLog } = this.resources
+    const runStep = (step: () => Promise<void>): Promise<void> => (waitsForStore ? retryDuringOutage(store, step, reportWaiting) : step())
     try {
       // 1. Start the projections and the read models. They catch up in the background.
-      await Promise.all([projections.start(), roomIndex.start(), auditLog.start()])
+      await Promise.all([runStep(() => projections.start()), roomIndex.start(), auditLog.start()])
 
       // 2. Finish interrupted erasures, so that no response can contain erased data.
-      await this.erasureService.resume()
+      await runStep(() => this.erasureService.resume())
 
       // 3. Register the backends that callbacks are forwarded to, so that they do not miss the first callback.
-      await this.deliveries.registerForwardTargets()
+      await runStep(() => this.deliveries.registerForwardTargets())
 
       // 4. Record callbacks in the store, beginning with those in the inbox.
       this.gateway.intake.start(this.receiver)

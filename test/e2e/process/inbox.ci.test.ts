@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
 import { signCallback } from '#live-engine/wire'
 import { findFilesContaining } from '../../support/file-search.js'
@@ -149,4 +150,22 @@ it("keeps accepting callbacks at startup while the store's host name does not re
 
   expect(program.stderr()).toContain('Waiting for the store')
   await expect.poll(() => send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time)), { timeout: 60_000 }).toBe(200)
+})
+
+it('keeps accepting callbacks at startup while another program holds the write lock', async () => {
+  const { launch, store } = await setUp('sqlite')
+  const [PORT, newBackend] = [String(await findFreePort()), await startReceiver()]
+  onTestFinished(newBackend.close)
+  using db = new DatabaseSync(store.url.slice('sqlite:'.length))
+  db.exec('BEGIN IMMEDIATE')
+  // Registering a new backend is a write.
+  const program = launch(['serve'], { PORT, LIVE_CALLBACK_FORWARD_URL: newBackend.url })
+
+  await expect.poll(program.stderr, { timeout: 60_000 }).toContain('locked')
+  expect(program.stderr()).toContain('Waiting for the store')
+  expect(await send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time))).toBe(200)
+  db.exec('ROLLBACK')
+
+  await waitForUrl(program)
+  await expect.poll(() => store.events('room-a')).toHaveLength(1)
 })

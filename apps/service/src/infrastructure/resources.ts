@@ -25,6 +25,10 @@ export interface Resources {
   close(): Promise<void>
 }
 
+/** Writes to stderr, as for other startup failures, so that the message is visible at any log level. */
+export const reportWaiting = (message: string): void =>
+  void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for the store to become available\n`)
+
 /**
  * Opens the event store, the signing key, and the read models.
  * @param whileWaiting A task to run on the main thread while the worker thread starts.
@@ -37,9 +41,6 @@ export const openResources = async (
   { waitsForHost = false } = {},
 ): Promise<Resources> => {
   const { dataDir, eventStore } = settings
-  // Write to stderr, as for other startup failures, so that the message is visible at any log level.
-  const reportWaiting = (message: string): void =>
-    void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for the store to become available\n`)
   const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), {
     onWaiting: reportWaiting,
     waitsForHost,

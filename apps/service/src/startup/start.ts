@@ -105,7 +105,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
       options.onAcceptingCallbacks?.(() => closePort(port))
     }
     const { lifecycle, http } = await createApp({ ...context, resources: await opening }, port)
-    const url = await lifecycle.start(http)
+    const url = await lifecycle.start(http, { waitsForStore: earlyInbox !== undefined })
     cleanup.defer(() => lifecycle.stop(http))
     return url
   } catch (error) {

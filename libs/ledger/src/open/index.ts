@@ -1,5 +1,6 @@
 /** Opens the event store that the settings select. This is the only place that chooses between SQLite and EventStoreDB. */
 export { detectMisplacedLedger } from './find-other-ledger.js'
+export { retryDuringOutage } from './retry-during-outage.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
 export { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from './open-ledger.js'
 export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
