@@ -124,6 +124,13 @@ it.each([
   expect(await readAccounts(file)).toMatchObject([{ account: 'anna' }, { account: 'ben' }])
 })
 
+it('accepts a date in an account ID that is quoted or has no column separator', async () => {
+  const file = join(createLedger().directory, 'list')
+  writeFileSync(file, '"anna|2026-01-02"\nben-2026-01-02\nDora 2026')
+
+  expect((await readAccounts(file)).map(({ account }) => account)).toEqual(['anna|2026-01-02', 'ben-2026-01-02', 'Dora 2026'])
+})
+
 it('keeps the punctuation of account IDs', async () => {
   const file = join(createLedger().directory, 'list')
   writeFileSync(file, 'auth0|7\nauth0|8\n"a,b|c"\n"#1|2"')
@@ -134,6 +141,10 @@ it('keeps the punctuation of account IDs', async () => {
 it.each([
   '1,anna\n2,ben',
   'anna, ben',
+  'anna-host|2026-01-02',
+  'anna-host 2026-01-02T10:00:00Z',
+  'anna|1/2/2026|done',
+  '2026-01-02 anna',
   "'anna'\n'ben'",
   '- anna\n- ben',
   'id,name\n1,anna',

@@ -59,6 +59,14 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
 /** Matches a line that may have more than an ID: a delimiter, aligned columns, a comment, quotes, or a list marker. */
 const lineWithMarkup = /[,;，；、]|\s[\s|#]|^[|"'`“‘„«[]|^([-*•]|\d+[.)])\s/
 
+const dateOrTimestamp = /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})(T\d.*)?$/
+
+/** An ID may contain a space or a `|`, so these count as column separators only next to a date. */
+const hasDateColumn = (entry: string): boolean => {
+  const parts = entry.split(/[|\p{Zs}]/u)
+  return parts.length > 1 && parts.some((part) => dateOrTimestamp.test(part))
+}
+
 /** @throws UnclearListError if a line could be read in two ways, or if a line that may have an ID would be skipped */
 const assertNothingIsGuessed = (
   lines: readonly string[],
@@ -86,6 +94,9 @@ const assertNothingIsGuessed = (
       throw new UnclearListError(`Line ${line} has no ${noun} or does not fit the header. Correct or remove that line.`)
     }
     const isQuoted = lines[line - 1]!.includes(`"${id.replaceAll('"', '""')}"`)
+    if (!isQuoted && width === 1 && hasDateColumn(id)) {
+      throw new UnclearListError(`Line ${line} seems to have a date next to the ${noun}. Remove the date. ${quotingHint}`)
+    }
     if (!isQuoted && lineWithMarkup.test(id)) {
       throw new UnclearListError(
         `Line ${line} seems to have more than one ${noun}'s ID. Write one ID per line, or add a header with a column named "${noun}". ${quotingHint}`,
