@@ -54,6 +54,7 @@ export class RewriteRunner {
   readonly #backoff: Backoff
   /** The unfinished jobs that this process has worked on, by erasure ID. */
   readonly #jobs = new Map<string, RewriteJob>()
+  #isWatching = false
   #retryTimer: NodeJS.Timeout | undefined
 
   /** @param mutex Shared by erasure and retention. Both write back events that they have read, so one could undo the other's work. */
@@ -116,7 +117,8 @@ export class RewriteRunner {
   async resume(): Promise<void> {
     await this.withLock(() => this.finishUnfinished())
     this.compactInBackground()
-    if (isSharedStore(this.#deps.store)) {
+    if (isSharedStore(this.#deps.store) && !this.#isWatching) {
+      this.#isWatching = true
       this.#watchForAbandonedWork()
     }
   }
