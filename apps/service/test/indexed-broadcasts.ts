@@ -20,8 +20,11 @@ interface IndexedBroadcasts {
 }
 
 export const writeOnAirEvents = (db: DatabaseSync, writer: BroadcastsWriter, roomId: string, events: readonly OnAirEvent[]): void => {
-  const recordedEvents = events.map((event) => ({ ...event, stream: `onAir-${roomId}` }) as unknown as RecordedEvent)
-  createOnAirWriter(db, {} as EventLog, writer).write(recordedEvents)
+  const recordedEvents = events.map((event, revision) => ({ ...event, stream: `onAir-${roomId}`, revision }) as unknown as RecordedEvent)
+  const [error] = createOnAirWriter(db, {} as EventLog, writer).write(recordedEvents)
+  if (error) {
+    throw error
+  }
 }
 
 /** Runs every step of a summary and returns its result. */

@@ -15,7 +15,7 @@ import {
 } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { openTestStore } from '../../support/test-store.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
 
 const start = Date.now() - 3_600_000
 const atMinute = (minute: number): number => start + minute * 60_000
@@ -52,6 +52,11 @@ describe('a ledger in which two instances stored events twice', () => {
 
   /** Leaves out the values that follow the clock or the end of the log. */
   const readResponses = async (): Promise<Record<string, unknown>> => {
+    // A CSV list succeeds only when the room index has the whole log.
+    await eventually(
+      async () => (await world.api('get', '/v1/broadcasts?format=csv')).status,
+      (status) => status === 200,
+    )
     const omitVolatile = (key: string, value: unknown) => (['recordedUntil', 'position'].includes(key) ? undefined : value)
     const read = async (path: string) => [path, JSON.parse((await world.api('get', path).expect(200)).text, omitVolatile)]
     return Object.fromEntries(await Promise.all(paths.map(read)))
@@ -91,8 +96,6 @@ describe('a ledger in which two instances stored events twice', () => {
     await createRoomSteps(world).prepare('change-owner', 'commanded')
     expected = await readResponses()
     await storeEveryEventAgain()
-    // Queries wait until the room index has this instance's latest event, which follows the copies.
-    await sendCallbacks(world, buildSeatsCallback('other', { 0: 'dana' }, start))
   })
   afterAll(() => world?.close())
 
