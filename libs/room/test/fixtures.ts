@@ -20,7 +20,8 @@ import { getReportedValues } from './reference/history.js'
 /** Returns the timestamp that is `ms` milliseconds after a fixed whole second. */
 export const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17, 0, 0) + ms).toISOString()
 
-let counter = 0
+// Test files share this counter. It starts above any revision that a test sets itself, so that two events never get the same ID.
+let counter = 10_000_000
 /** Builds a recorded event. Each call gets the next revision, unless `revision` is given. */
 export const recorded = (
   event: Fact | Request | Outcome,
@@ -28,14 +29,15 @@ export const recorded = (
   identity: { id?: string; revision?: number } = {},
 ): RoomEvent => {
   const revision = identity.revision ?? counter++
+  const defaultTime = at(identity.revision ?? 0)
   return {
     ...event,
     id: identity.id ?? `e-${String(revision).padStart(5, '0')}`,
     revision,
     metadata: {
       schema: 1,
-      occurredAt: at(revision),
-      recordedAt: metadata.occurredAt ?? at(revision),
+      occurredAt: defaultTime,
+      recordedAt: metadata.occurredAt ?? defaultTime,
       source: 'callback',
       timeSource: 'eventTime',
       salt: '',
