@@ -14,7 +14,7 @@ import { fillLedger, readLogWithoutPositions, runMigration } from '../support/mi
 
 import { engineUnderTest, realServerUrl } from '../support/test-store.js'
 
-/** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate.test.ts`. */
+/** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate`. */
 const eventCount = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
 const minuteMs = 60_000
 const timeout = 5 * minuteMs + (eventCount / 100) * 1_000

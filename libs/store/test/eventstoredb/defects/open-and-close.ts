@@ -1,4 +1,4 @@
-// defects.ci.test.ts runs this script as a child process, which must exit by itself once the store is closed.
+// defects.release.test.ts runs this script as a child process, which must exit by itself once the store is closed.
 import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { flattenBatches } from '../../store-fixture.js'
 
