@@ -147,7 +147,7 @@ describe('the service, while running an operation', () => {
       await steps.prepare(kind, roomId)
     }
     // The long confirmation timeout keeps the operations open until the service stops.
-    await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000', LIVE_TIMEOUT_MS: '300' })
+    await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000' })
     await steps.setFaults({ ...faults, commands: Object.values(vendorApiByCommand) })
     const openOperations = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.sendCommand(kind, roomId)).body))
     await world.restart()
