@@ -117,7 +117,13 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     loadErased,
     presence,
     onAirStreams: streams,
-    hasLockedStreams: (): boolean => deps.store.hasLockedStreams?.() ?? false,
+
+    /**
+     * Returns true while maintenance can delay an append to SQLite by seconds: an erasure has locked a stream, or the room index is catching
+     * up, so that long rooms must be loaded without a snapshot.
+     */
+    isInMaintenance: (): boolean =>
+      deps.store.engine === 'sqlite' && (deps.store.hasLockedStreams?.() === true || deps.roomIndex?.status().caughtUp === false),
 
     /** Sets the function to call when a callback leaves a room in a state that should be checked with the vendor. */
     onUncertainRoom: (listener: (roomId: string) => void): void => {

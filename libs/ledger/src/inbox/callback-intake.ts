@@ -42,8 +42,8 @@ const tickMs = 50
  * fire right after the pause, before the store had a chance to respond.
  */
 const storeTimeout = { ms: 1_000, ticks: 7 }
-/** An erasure can lock a stream for seconds. This timeout applies to all callbacks, because they may be queued behind that stream's. */
-const lockedStreamTimeout = { ms: 200, ticks: 3 }
+/** Maintenance can delay a stream for seconds. This timeout applies to all callbacks, because they may be queued behind that stream's. */
+const maintenanceTimeout = { ms: 200, ticks: 3 }
 /** How much longer to wait for the store if the inbox cannot help. The vendor waits 2 s in total. */
 const lastResortTimeoutMs = 700
 /** Appends continue after their timeout. This limit bounds their memory while the store hangs and the inbox is full. */
@@ -162,7 +162,7 @@ export class CallbackIntake {
   private checkTimeout(): void {
     this.tick += 1
     const [oldest] = this.pending
-    const timeout = this.receiver?.hasLockedStreams() ? lockedStreamTimeout : storeTimeout
+    const timeout = this.receiver?.isInMaintenance() ? maintenanceTimeout : storeTimeout
     if (oldest && this.tick - oldest.arrivalTick >= timeout.ticks && performance.now() - oldest.arrivalTime >= timeout.ms) {
       this.divertPending(new StoreUnavailableError(`The store has not taken a callback within ${timeout.ms} ms`))
     }

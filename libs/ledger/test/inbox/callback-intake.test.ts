@@ -185,6 +185,25 @@ describe('the callback intake', () => {
     expect(await listStreams(store)).toEqual(['room-a', 'room-b'])
   })
 
+  it.each([
+    ['is catching up', false, 'inbox'],
+    ['has caught up', true, 'recorded'],
+  ])('limits the wait for SQLite to 200 ms only during a rebuild (the room index %s)', async (_state, caughtUp, kind) => {
+    const store = await openSqliteEventStore(join(createDataDir(), 'store.db'))
+    onTestFinished(() => store.close())
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { send, start, intake } = openIntake(createDataDir())
+    start(store, { recordOnAir: false, roomIndex: { status: () => ({ caughtUp }) } })
+
+    const receipt = send(create('a'))
+    vi.advanceTimersByTime(250)
+
+    expect(await receipt).toMatchObject({ kind })
+    await intake.flush()
+    expect(await listStreams(store)).toEqual(['room-a'])
+  })
+
   it('quarantines a backlog that was received for another application, even with the inbox disabled', async () => {
     const [dataDir, store] = [createDataDir(), createMemoryStore()]
     const mistaken = openIntake(dataDir, { sdkAppId: 2 })

@@ -37,9 +37,17 @@ export const openIntake = (dataDir: string, { maxBytes = 64 * 1024 * 1024, sdkAp
     close,
     send: (body: { CallbackCommand: string }, details: object = {}) =>
       intake.accept({ command: body.CallbackCommand, body: Buffer.from(JSON.stringify(body)), receivedFrom: '::1', ...details }),
-    start: (store: EventStore): void =>
+    start: (store: EventStore, overrides: object = {}): void =>
       intake.start(
-        createCallbackReceiver({ store, ledger: createRoomLedger(store, { sdkAppId, now }), read, now, sdkAppId, recordOnAir: true }),
+        createCallbackReceiver({
+          store,
+          ledger: createRoomLedger(store, { sdkAppId, now }),
+          read,
+          now,
+          sdkAppId,
+          recordOnAir: true,
+          ...overrides,
+        }),
       ),
   }
 }

@@ -1,4 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { yieldIfBusy } from '#async'
 import {
   type ExclusiveAccess,
   followLog,
@@ -61,7 +62,8 @@ async function* readStreamPages(reader: SqliteLogReader, stream: string, options
     }
     remaining -= events.length
     nextRevision = events.at(-1)!.revision + step
-    await yieldToEventLoop()
+    // Concurrent reads take turns. Otherwise, many long streams together would block the event loop.
+    await yieldIfBusy()
   }
 }
 
