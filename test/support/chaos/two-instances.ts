@@ -12,7 +12,12 @@ export interface TwoInstanceOptions {
 /** Runs `use` with two service processes on one store, and with clients that alternate between them. */
 export const withTwoInstances = async <T>(
   { eventStoreUrl }: TwoInstanceOptions,
-  use: (environment: ChaosEnvironment, clients: ChaosClients, instances: readonly [ServiceInstance, ServiceInstance]) => Promise<T>,
+  use: (
+    environment: ChaosEnvironment,
+    clients: ChaosClients,
+    instances: readonly [ServiceInstance, ServiceInstance],
+    start: (name: string) => Promise<ServiceInstance>,
+  ) => Promise<T>,
 ): Promise<T> => {
   const environment = await createChaosEnvironment()
   const startedInstances: ServiceInstance[] = []
@@ -22,7 +27,7 @@ export const withTwoInstances = async <T>(
     return instance
   }
   try {
-    return await use(environment, createChaosClients(environment), [await start('one'), await start('two')])
+    return await use(environment, createChaosClients(environment), [await start('one'), await start('two')], start)
   } finally {
     for (const { program } of startedInstances) {
       program.kill('SIGKILL')
@@ -39,7 +44,7 @@ export const runInstanceKillScenario = ({
   actions,
   ...otherOptions
 }: TwoInstanceOptions & { seed: number; actions: number }): Promise<ChaosResult> =>
-  withTwoInstances({ eventStoreUrl, ...otherOptions }, async (environment, clients, [survivor, victim]) => {
+  withTwoInstances({ eventStoreUrl, ...otherOptions }, async (environment, clients, [survivor, victim], start) => {
     let kill = Promise.resolve()
     const commands = await runLoad(environment, clients, {
       seed,
@@ -47,7 +52,10 @@ export const runInstanceKillScenario = ({
       beforeAction: (index) => void (index === Math.floor(actions / 2) && (kill = victim.kill())),
     })
     await kill
-    const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl })
+    const { violations, figures } = await verifyRun(environment, clients, commands, {
+      eventStoreUrl,
+      restartInstance: () => start(victim.name),
+    })
     return { violations: [...violations, ...survivor.listProblems()], figures }
   })
 

@@ -18,6 +18,8 @@ export interface VerifyRunOptions {
   readonly timeoutMs?: number
   /** Reconciles every room. Use this when callbacks may have been lost before the relay saw them. */
   readonly reconcileAll?: boolean
+  /** Starts a killed instance again, so that its inbox drains. It is called after the other instances have finished every operation. */
+  readonly restartInstance?: () => Promise<unknown>
 }
 
 type Row = Readonly<Record<string, unknown>>
@@ -27,7 +29,7 @@ export const verifyRun = async (
   environment: ChaosEnvironment,
   clients: ChaosClients,
   commands: readonly SentCommand[],
-  { eventStoreUrl, timeoutMs = 120_000, reconcileAll = false }: VerifyRunOptions,
+  { eventStoreUrl, timeoutMs = 120_000, reconcileAll = false, restartInstance }: VerifyRunOptions,
 ): Promise<ChaosResult> => {
   const violations: string[] = []
   const deadline = Date.now() + timeoutMs
@@ -48,7 +50,9 @@ export const verifyRun = async (
   await expectEventually('no callback is in flight', async () => environment.callbacks.isIdle(), Boolean)
   // Each request reaches one instance, so several are needed to cover them all.
   const readBacklogs = () => Array.fromAsync({ length: 10 }, async () => (await clients.get('/v1/callbacks')).body.inbox.waiting)
-  await expectEventually('the inboxes have drained', readBacklogs, (backlogs) => backlogs.every((waiting) => waiting === 0))
+  const waitForInboxes = () =>
+    expectEventually('the inboxes have drained', readBacklogs, (backlogs) => backlogs.every((waiting) => waiting === 0))
+  await waitForInboxes()
   const outcomeCounts: Record<string, number> = { confirmed: 0, rejected: 0 }
   const operations = new Set(commands.flatMap(({ operationId }) => operationId ?? []))
   // Clients never learned the IDs of some operations, because the connection dropped and they had no idempotency key to retry with.
@@ -68,6 +72,11 @@ export const verifyRun = async (
     if (status in outcomeCounts) {
       outcomeCounts[status]! += 1
     }
+  }
+
+  if (restartInstance) {
+    await restartInstance()
+    await waitForInboxes()
   }
 
   const vendorRooms = await fetchVendorRooms(environment)
