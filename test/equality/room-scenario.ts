@@ -1,8 +1,12 @@
+import { forEachConcurrent } from '#async'
 import type { EventStore, EventToAppend } from '#store'
 import type { ProjectionDefinition } from '#store/projections'
 import { isolateProjection } from '../../libs/store/test/eventstoredb/projections/isolate-projection.js'
 import type { ProjectionScenario, RemoveStream } from './scenario.js'
 import type { CorpusRoom } from './corpus.js'
+
+/** The double runs its projections in this process. With more appends at once, they could time out while it is busy. */
+const concurrentRooms = 16
 
 /** Builds a scenario that runs one of the ledger's projections over the given rooms. */
 export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms: readonly CorpusRoom[]) => {
@@ -11,8 +15,9 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
   const getEventsBeforeRemoval = ({ events, removed }: CorpusRoom): readonly EventToAppend[] => events.slice(0, removed?.after)
 
   const writeRooms = (store: EventStore, selectedRooms: readonly CorpusRoom[]): Promise<unknown> =>
-    Promise.all(
-      selectedRooms.map(async (room) => {
+    forEachConcurrent(
+      selectedRooms,
+      async (room) => {
         const attempts = room.appendedTwice ? 2 : 1
         for (const [n, event] of getEventsBeforeRemoval(room).entries()) {
           for (let attempt = 0; attempt < attempts; attempt += 1) {
@@ -22,7 +27,8 @@ export const createRoomScenario = (ledgerDefinition: ProjectionDefinition, rooms
             }
           }
         }
-      }),
+      },
+      concurrentRooms,
     )
   const removeRooms = async (selectedRooms: readonly CorpusRoom[], removeStream: RemoveStream): Promise<void> => {
     for (const room of selectedRooms) {
