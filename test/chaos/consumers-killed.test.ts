@@ -14,5 +14,5 @@ it(
     expect(figures.events).toBeGreaterThan(2 * kills)
     expect(figures.acknowledged).toBeGreaterThan(kills)
   },
-  60_000 + kills * 10_000,
+  300_000 + kills * 10_000,
 )

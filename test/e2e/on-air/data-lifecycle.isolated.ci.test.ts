@@ -70,7 +70,7 @@ describe('a ledger with on-air events', () => {
     expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true })
     expect(await downloadAndVerifyExport(world, '?roomId=live_erased:2')).toMatchObject({ ok: true })
     expect(await downloadAndVerifyExport(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
-  }, 90_000)
+  })
 
   it('counts each room once in an erasure, including a room in which the account was only a co-host', async () => {
     world = await createWorld(settings)
@@ -81,7 +81,7 @@ describe('a ledger with on-air events', () => {
 
     expect(dryRun.body.rooms).toBe(2)
     expect((await world.api('get', '/v1/erasures')).body.items).toMatchObject([{ rooms: 2, events: dryRun.body.events }])
-  }, 60_000)
+  })
 
   it('discards buffered member callbacks about an account when that account is erased', async () => {
     world = await createWorld(settings)
@@ -92,7 +92,7 @@ describe('a ledger with on-air events', () => {
     await sendCallbacks(world, buildSeatsCallback('show', { 0: 'plugh' }, start + 1))
 
     expect((await world.store.events('onAir-show')).map(({ type }) => type)).toEqual(['SeatsChanged'])
-  }, 60_000)
+  })
 
   it('purges the on-air events of expired rooms, and with RETENTION_SCOPE=all also purges those of expired broadcasts and unknown rooms', async () => {
     world = await createWorld(settings)
@@ -118,7 +118,7 @@ describe('a ledger with on-air events', () => {
     expect(await readExport()).not.toMatch(/xyzzy|plugh/)
     expect((await world.api('get', `/v1/events?${onAirTypes}`)).body.events).toHaveLength(3)
     expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true })
-  }, 90_000)
+  })
 
   it('imports the events from a file while the service is stopped, and keeps them when migrating to another store', async () => {
     world = await createWorld(settings)
@@ -138,5 +138,5 @@ describe('a ledger with on-air events', () => {
     await eventually(async () => (await describePeriods(world, 'show', start)).length === 2)
     expect(await importLines(bodies)).toEqual(bodies.map(() => 'duplicate'))
     expect(await downloadAndVerifyExport(world, `?${onAirTypes}`)).toMatchObject({ ok: true, events: 3 })
-  }, 90_000)
+  })
 })

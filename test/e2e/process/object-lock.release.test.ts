@@ -96,7 +96,7 @@ withRequiredPrograms(['minio'], 'a sink with Object Lock', () => {
     await world.restart({ AUDIT_S3_SECRET_ACCESS_KEY: 'wrong' })
     await createRoom('after')
     await expect.poll(async () => (await world.api('get', '/v1/status')).text).toContain('Check AUDIT_S3_SECRET_ACCESS_KEY')
-  }, 120_000)
+  })
 
   it('finds the newest checkpoint on a later page of the listing, under a prefix with special characters', async () => {
     const { s3, send } = await startMinio()
@@ -108,5 +108,5 @@ withRequiredPrograms(['minio'], 'a sink with Object Lock', () => {
     await forEachConcurrent(sizes, (size) => send('PUT', `/audit/${encodeURIComponent(prefix)}/checkpoint-${size}.txt`, 'ledger\n'), 8)
 
     expect(await open().latest(true)).toBe('ledger\nnewest\n')
-  }, 120_000)
+  })
 })

@@ -38,6 +38,7 @@ export const runConsumerKillScenario = async ({ seed, kills }: ConsumerKillOptio
     }
     isStopped = true
     await Promise.all([...writers, ...readers])
+    await instances.waitForInboxes()
     await consumer.drain()
 
     const ledger = (await readStoreEvents(store.url, 'room-')).slice(initialEventCount).map(({ id }) => id)

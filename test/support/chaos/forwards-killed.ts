@@ -87,6 +87,7 @@ export const runForwardingKillScenario = async ({ seed, callbacks, kills }: Forw
     }
     stopFailures.abort()
     await modeLoop
+    await instances.waitForInboxes()
     const recordedCallbacks = await readRecordedCallbacks()
     const countMissing = () => {
       const receivedBodies = new Set(received.map(({ body }) => body))

@@ -1,4 +1,6 @@
+import { eventually } from '../eventually.js'
 import { readResidentMb } from '../process-stats.js'
+import { createApiCaller } from '../test-settings.js'
 import { engineUnderTest } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import type { ChaosEnvironment } from './environment.js'
@@ -38,6 +40,15 @@ export const startKillableInstances = async (
       await instance.kill()
       problems.push(...findLoggedErrors(instance.program.output()))
       await start(name)
+    },
+    /** Waits until every acknowledged callback is in the store. */
+    waitForInboxes: async (): Promise<void> => {
+      for (const { url } of running.values()) {
+        await eventually(
+          () => createApiCaller(environment.secret)(`${url}/v1/callbacks`, 'GET'),
+          ({ body }) => body.inbox?.waiting === 0,
+        )
+      }
     },
     /** Returns the problems of all instances so far, other than being killed. */
     listProblems: (): string[] => [

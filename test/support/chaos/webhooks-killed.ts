@@ -67,6 +67,7 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
       await instances.killNext()
     }
     await senders
+    await instances.waitForInboxes()
 
     const secondsUntilRepair = elapsedSeconds()
     for (const receiver of receivers) {
