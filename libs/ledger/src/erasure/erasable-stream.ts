@@ -75,6 +75,21 @@ async function* readBothHalves(log: EventLog, stream: string, { eraser, scan }: 
   yield* readStoredEvents(log, stream)
 }
 
+/**
+ * Lists the revisions that an erasure can change. Besides those that the scan found, these are the broadcasts that only the account owned,
+ * and the events that can refer to another event's ID.
+ */
+const selectRevisions = (
+  candidates: readonly number[],
+  roomOutline: EventPage,
+  soleOwnerEventIds: ReadonlySet<string>,
+): readonly number[] => {
+  const dependentEvents = roomOutline.filter(
+    ({ id, metadata }) => soleOwnerEventIds.has(id) || metadata['source'] !== 'callback' || metadata['operationId'] !== undefined,
+  )
+  return [...new Set([...candidates, ...dependentEvents.map(({ revision }) => revision)])].toSorted((a, b) => a - b)
+}
+
 /** @throws StoreUnavailableError */
 export const openErasableStream = async (log: EventLog, stream: string, options: OpenOptions): Promise<ErasableStream> => {
   const { eraser, scan, findsBlockers } = options
@@ -84,11 +99,15 @@ export const openErasableStream = async (log: EventLog, stream: string, options:
   const needsAnalysis = !isForeign && (roomId !== undefined || stream === accessLogStream)
   const { context, roomOutline } = await eraser.analyze(needsAnalysis ? readBothHalves(log, stream, options) : [])
   const hasRoom = !isForeign && stream.startsWith(roomStreamPrefix)
+  const newName = isForeign ? stream : renameStream(stream, eraser.renameRoom)
+  // Both halves of a stream that moves are read in full, because events can arrive in either after the scan.
+  const candidates = newName !== stream || stream.includes(eraser.alias) ? undefined : scan.candidateRevisions.get(stream)
+  const revisions = candidates && selectRevisions(candidates, roomOutline, context.soleOwnerEventIds)
   return {
-    newName: isForeign ? stream : renameStream(stream, eraser.renameRoom),
+    newName,
     blockers: findsBlockers && hasRoom ? await findBlockers(roomId!, roomOutline, eraser) : [],
     async *readPages(end) {
-      for await (const events of toPages(readStoredEvents(log, stream, scan.keptRevisions.get(stream)))) {
+      for await (const events of toPages(readStoredEvents(log, stream, revisions))) {
         const erasable = events.filter(({ position }) => !isForeign && (end === undefined || position < end))
         yield { events, replacements: await eraser.eraseIn(erasable, context) }
       }

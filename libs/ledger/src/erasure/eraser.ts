@@ -293,6 +293,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
 
   return {
     account,
+    alias,
     /** Returns the ID that a room has after the erasure. The room's stream must have been passed to `analyze`. */
     renameRoom,
     /** Returns the ID that a room would have if it were renamed. */

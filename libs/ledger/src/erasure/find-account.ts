@@ -1,5 +1,5 @@
 import { yieldIfBusy } from '#async'
-import { roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { loadCursorCipher, type EventLog, type RecordedEvent } from '#store'
 import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../streams.js'
 import { getErasureId } from './erasure-recorder.js'
@@ -18,8 +18,8 @@ const maxSimilarAccounts = 100
 export interface AccountScan {
   /** The streams that may refer to the account, those that the erasure has already rewritten, and all delivery progress streams. */
   readonly streams: Set<string>
-  /** For each stream of kept callbacks, the only revisions that the erasure must read. */
-  readonly keptRevisions: Map<string, number[]>
+  /** The revisions that may refer to the account, in the streams that can be long: those of rooms and of kept callbacks. */
+  readonly candidateRevisions: Map<string, number[]>
   /** The event IDs in the streams that can refer to a kept callback. */
   readonly referencedIds: Set<string>
   readonly similarAccounts: Set<string>
@@ -59,23 +59,23 @@ export const sortStreamsForErasure = (streams: Iterable<string>): readonly strin
 
 export const createEmptyScan = (position = -1n): AccountScan => ({
   streams: new Set(),
-  keptRevisions: new Map(),
+  candidateRevisions: new Map(),
   referencedIds: new Set(),
   similarAccounts: new Set(),
   hasLegacyCursors: false,
   position,
 })
 
-const addKeptRevisions = ({ keptRevisions }: AccountScan, stream: string, newRevisions: readonly number[]): void => {
-  const revisions = keptRevisions.get(stream) ?? []
+const addCandidateRevisions = ({ candidateRevisions }: AccountScan, stream: string, newRevisions: readonly number[]): void => {
+  const revisions = candidateRevisions.get(stream) ?? []
   revisions.push(...newRevisions)
-  keptRevisions.set(stream, revisions)
+  candidateRevisions.set(stream, revisions)
 }
 
 /** Adds the result of `scanLogSlice` to the scan that it continues. */
 export const addScanSlice = (scan: AccountScan, slice: AccountScan): void => {
   slice.streams.forEach((stream) => scan.streams.add(stream))
-  slice.keptRevisions.forEach((revisions, stream) => addKeptRevisions(scan, stream, revisions))
+  slice.candidateRevisions.forEach((revisions, stream) => addCandidateRevisions(scan, stream, revisions))
   slice.referencedIds.forEach((id) => scan.referencedIds.add(id))
   for (const account of slice.similarAccounts) {
     if (scan.similarAccounts.size < maxSimilarAccounts) {
@@ -111,8 +111,8 @@ export const scanLogSlice = async (
       return
     }
     slice.streams.add(stream)
-    if (stream.startsWith(keptCallbackStreamPrefix)) {
-      addKeptRevisions(slice, stream, [revision])
+    if (stream.startsWith(keptCallbackStreamPrefix) || getRoomIdOfStream(stream) !== undefined) {
+      addCandidateRevisions(slice, stream, [revision])
     }
     if (isCallbackStream(stream)) {
       listNamedAccounts(event)
