@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { expectNoMissedCallback } from '../../support/chaos/missed-callbacks.js'
 import { sized } from '../../support/chaos/size.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
@@ -30,6 +30,23 @@ withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
         db.exec('BEGIN IMMEDIATE')
         await delay(5_000)
         db.close()
+      })
+    })
+
+    it.each(['SIGTERM', 'SIGKILL'] as const)('across %s during an erasure', async (signal) => {
+      await expectNoMissedCallback({}, async (service) => {
+        // An open transaction keeps the erasure from finishing before the restart.
+        using db = new DatabaseSync(join(service.dataDirectory, 'room-ledger.db'), { readOnly: true })
+        db.exec('BEGIN; SELECT count(*) FROM events')
+        const response = await service.request('/v1/erasures', { method: 'POST', body: '{"account":"host","reason":"Requested"}' })
+        const erasure = await response.json()
+        expect(erasure).toMatchObject({ status: 'running' })
+
+        await service.stop(signal)
+        db.exec('ROLLBACK')
+        await service.start()
+        const readErasure = async () => (await service.request(`/v1/erasures/${erasure.erasureId}`)).json()
+        await expect.poll(readErasure, { timeout: 120_000 }).toMatchObject({ status: 'done' })
       })
     })
 

@@ -24,6 +24,8 @@ export interface RestartableInstance {
   stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>
   /** Runs another `room-ledger` command with the settings of this instance. */
   run(...args: string[]): Promise<void>
+  /** Sends an authenticated API request. */
+  request(path: string, init?: { method: string; body: string }): Promise<Response>
 }
 
 export interface DisruptionOptions {
@@ -66,7 +68,12 @@ const readRecordedAccounts = async (storeUrl: string): Promise<string[]> => {
   return events.flatMap(({ data }) => /guest-\d+/.exec(JSON.stringify(data))?.[0] ?? [])
 }
 
-const createInstance = async (directory: string, settings: Readonly<Record<string, string>>, firstRelease: string | undefined) => {
+const createInstance = async (
+  directory: string,
+  secret: string,
+  settings: Readonly<Record<string, string>>,
+  firstRelease: string | undefined,
+) => {
   const port = await findFreePort()
   const env = { ...settings, PORT: String(port), DATA_DIR: join(directory, `data-${port}`) }
   const kills: { from: number; to: number }[] = []
@@ -96,6 +103,11 @@ const createInstance = async (directory: string, settings: Readonly<Record<strin
         expect(code).toBe(0)
       }
     },
+    request: (path, init) =>
+      fetch(`http://127.0.0.1:${port}${path}`, {
+        ...init,
+        headers: { Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json', Prefer: 'respond-async' },
+      }),
     run: async (...args) => {
       const command = runProgram(args, env, directory)
       expect({ ...(await command.ended), output: command.output() }).toEqual(expect.objectContaining({ code: 0 }))
@@ -118,7 +130,7 @@ export const expectNoMissedCallback = async (
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
   const { secret } = await writeKey(directory)
   const settings = { ...buildTestSettings(directory), LIVE_RECORD_ON_AIR: 'true', ...(storeUrl && { EVENT_STORE_URL: storeUrl }) }
-  const instances = await Array.fromAsync({ length: instanceCount }, () => createInstance(directory, settings, firstRelease))
+  const instances = await Array.fromAsync({ length: instanceCount }, () => createInstance(directory, secret, settings, firstRelease))
   const ports = instances.map(({ port }) => port)
   const caddy = await startCaddy(instanceCount === 1 ? 'deploy/Caddyfile' : 'deploy/cluster/Caddyfile', ports)
 
@@ -144,9 +156,8 @@ export const expectNoMissedCallback = async (
   }
   await expect.poll(findMissing, { ...pollOptions, interval: 1_000 }).toEqual([])
   // A duplicate could still be waiting in an inbox.
-  for (const port of ports) {
-    const readReport = async () =>
-      (await fetch(`http://127.0.0.1:${port}/v1/callbacks`, { headers: { Authorization: `Bearer ${secret}` } })).json()
+  for (const instance of instances) {
+    const readReport = async () => (await instance.request('/v1/callbacks')).json()
     await expect.poll(readReport, pollOptions).toMatchObject({ inbox: { waiting: 0 } })
   }
   const recorded = await readRecordedAccounts(ledgerUrl)
