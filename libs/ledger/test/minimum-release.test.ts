@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -20,7 +21,9 @@ const createLedger = async (engine: 'sqlite' | 'eventstoredb') => {
     await testStore.close()
     await rm(directory, { recursive: true })
   })
-  const settings = loadSettings({ ...buildTestSettings(directory), ...testStore.env })
+  // Without a prefix, the mark would lock all other tests out of a real server.
+  const prefix = engine === 'eventstoredb' && { EVENT_STORE_PREFIX: `mark${randomUUID().slice(0, 8)}` }
+  const settings = loadSettings({ ...buildTestSettings(directory), ...testStore.env, ...prefix })
   return {
     open: async () => {
       const { store } = await openLedger(settings, pino({ enabled: false }))
