@@ -38,14 +38,14 @@ withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
         // An open transaction keeps the erasure from finishing before the restart.
         using db = new DatabaseSync(join(service.dataDirectory, 'room-ledger.db'), { readOnly: true })
         db.exec('BEGIN; SELECT count(*) FROM events')
-        const response = await service.request('/v1/erasures', { method: 'POST', body: '{"account":"host","reason":"Requested"}' })
-        const erasure = await response.json()
+        const subject = { account: 'host', reason: 'Requested' }
+        const { body: erasure } = await service.request('/v1/erasures', 'POST', subject, { Prefer: 'respond-async' })
         expect(erasure).toMatchObject({ status: 'running' })
 
         await service.stop(signal)
         db.exec('ROLLBACK')
         await service.start()
-        const readErasure = async () => (await service.request(`/v1/erasures/${erasure.erasureId}`)).json()
+        const readErasure = async () => (await service.request(`/v1/erasures/${erasure.erasureId}`, 'GET')).body
         await expect.poll(readErasure, { timeout: 120_000 }).toMatchObject({ status: 'done' })
       })
     })

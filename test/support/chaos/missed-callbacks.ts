@@ -8,7 +8,7 @@ import { startCaddy, type Caddy } from '../caddy.js'
 import { findFreePort } from '../free-port.js'
 import { buildSeatsCallback } from '../on-air-steps.js'
 import { runProgram, type Program } from '../program.js'
-import { buildTestSettings, sdkAppId, token, writeKey } from '../test-settings.js'
+import { buildTestSettings, sdkAppId, token, writeKey, createApiCaller, type ApiCaller } from '../test-settings.js'
 import { readStoreEvents } from '../test-store.js'
 
 /** The vendor sends 20 callbacks a second, waits 2 s for each response, and never retries. */
@@ -24,8 +24,8 @@ export interface RestartableInstance {
   stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void>
   /** Runs another `room-ledger` command with the settings of this instance. */
   run(...args: string[]): Promise<void>
-  /** Sends an authenticated API request. */
-  request(path: string, init?: { method: string; body: string }): Promise<Response>
+  /** Sends an authenticated API request to a path on this instance. */
+  readonly request: ApiCaller
 }
 
 export interface DisruptionOptions {
@@ -103,11 +103,7 @@ const createInstance = async (
         expect(code).toBe(0)
       }
     },
-    request: (path, init) =>
-      fetch(`http://127.0.0.1:${port}${path}`, {
-        ...init,
-        headers: { Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json', Prefer: 'respond-async' },
-      }),
+    request: (path, ...args) => createApiCaller(secret)(`http://127.0.0.1:${port}${path}`, ...args),
     run: async (...args) => {
       const command = runProgram(args, env, directory)
       expect({ ...(await command.ended), output: command.output() }).toEqual(expect.objectContaining({ code: 0 }))
@@ -157,7 +153,7 @@ export const expectNoMissedCallback = async (
   await expect.poll(findMissing, { ...pollOptions, interval: 1_000 }).toEqual([])
   // A duplicate could still be waiting in an inbox.
   for (const instance of instances) {
-    const readReport = async () => (await instance.request('/v1/callbacks')).json()
+    const readReport = async () => (await instance.request('/v1/callbacks', 'GET')).body
     await expect.poll(readReport, pollOptions).toMatchObject({ inbox: { waiting: 0 } })
   }
   const recorded = await readRecordedAccounts(ledgerUrl)
