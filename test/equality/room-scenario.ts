@@ -5,7 +5,7 @@ import { isolateProjection } from '../../libs/store/test/eventstoredb/projection
 import type { ProjectionScenario, RemoveStream } from './scenario.js'
 import type { CorpusRoom } from './corpus.js'
 
-/** The double runs its projections in this process. With more appends at once, they could time out while it is busy. */
+/** Limits concurrent appends, which could otherwise time out while the EventStoreDB double runs a projection on the same thread. */
 const concurrentRooms = 16
 
 /** Builds a scenario that runs one of the ledger's projections over the given rooms. */

@@ -21,7 +21,7 @@ const createLedger = async (engine: 'sqlite' | 'eventstoredb') => {
     await testStore.close()
     await rm(directory, { recursive: true })
   })
-  // Without a prefix, the mark would lock all other tests out of a real server.
+  // These tests make the ledger require a future release. All tests share a real server, so this ledger needs its own stream prefix.
   const prefix = engine === 'eventstoredb' && { EVENT_STORE_PREFIX: `mark${randomUUID().slice(0, 8)}` }
   const settings = loadSettings({ ...buildTestSettings(directory), ...testStore.env, ...prefix })
   return {

@@ -76,8 +76,8 @@ async function* readBothHalves(log: EventLog, stream: string, { eraser, scan }: 
 }
 
 /**
- * Lists the revisions that an erasure can change. Besides those that the scan found, these are the broadcasts that only the account owned,
- * and the events that can refer to another event's ID.
+ * Lists the revisions that an erasure can change. Besides those that the scan found, these are the events of broadcasts that only the
+ * account owned, and the events that can refer to another event's ID.
  */
 const selectRevisions = (
   candidates: readonly number[],
@@ -100,7 +100,8 @@ export const openErasableStream = async (log: EventLog, stream: string, options:
   const { context, roomOutline } = await eraser.analyze(needsAnalysis ? readBothHalves(log, stream, options) : [])
   const hasRoom = !isForeign && stream.startsWith(roomStreamPrefix)
   const newName = isForeign ? stream : renameStream(stream, eraser.renameRoom)
-  // Both halves of a stream that moves are read in full, because events can arrive in either after the scan.
+  // A renamed room's events move from its old stream to a new one that is named after the alias. Both streams can gain events after the
+  // scan, so they are read in full.
   const candidates = newName !== stream || stream.includes(eraser.alias) ? undefined : scan.candidateRevisions.get(stream)
   const revisions = candidates && selectRevisions(candidates, roomOutline, context.soleOwnerEventIds)
   return {

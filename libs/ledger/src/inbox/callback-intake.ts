@@ -42,7 +42,10 @@ const tickMs = 50
  * fire right after the pause, before the store had a chance to respond.
  */
 const storeTimeout = { ms: 1_000, ticks: 7 }
-/** Maintenance can delay a stream for seconds. This timeout applies to all callbacks, because they may be queued behind that stream's. */
+/**
+ * Replaces `storeTimeout` during an erasure or an index rebuild, when an append to one room can take seconds. It applies to every room,
+ * because other callbacks may be queued behind the slow one.
+ */
 const maintenanceTimeout = { ms: 200, ticks: 3 }
 /** How much longer to wait for the store if the inbox cannot help. The vendor waits 2 s in total. */
 const lastResortTimeoutMs = 700

@@ -6,7 +6,7 @@ it('reads one page per event loop iteration, however many long streams are being
   let iteration = 0
   const iterationsOfLaterPages: number[] = []
   const streamPage = (_stream: string, _direction: string, from: number) => {
-    // A real page takes longer than a time slice.
+    // Block for 2 ms, as a real read would, because `yieldIfBusy` does not yield after very short work.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
     if (from > 0) {
       iterationsOfLaterPages.push(iteration)
