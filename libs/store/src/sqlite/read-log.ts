@@ -7,7 +7,9 @@ import { parseStoredId } from './repeated-ids.js'
 import { hasRevisionGapBefore } from './revision-gaps.js'
 
 /** Reading a page blocks the event loop, so pages are limited in both row count and size. */
-const maxRowsPerPage = 500
+const maxRowsPerLogPage = 500
+/** The events of an old stream are scattered across the file, so each one may need its own disk read. */
+const maxRowsPerStreamPage = 100
 const maxCharactersPerPage = 2 * 1024 * 1024
 /** Limits how much of the log one page scans for matching streams. */
 const maxPositionsPerPage = 5_000
@@ -53,8 +55,8 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
     head: () => Number(selectHead.get()?.['head'] ?? -1),
     streamPage: (stream, direction, from, limit) => {
       const isForward = direction === 'forwards'
-      const rows = (isForward ? selectForward : selectBackward).iterate(stream, from, Math.min(limit, maxRowsPerPage))
-      return readPage(rows, ({ revision, position }, previous) => {
+      const rows = (isForward ? selectForward : selectBackward).iterate(stream, from, Math.min(limit, maxRowsPerStreamPage))
+      return readPage(rows, maxRowsPerStreamPage, ({ revision, position }, previous) => {
         if (previous) {
           return revision === previous.revision + (isForward ? 1 : -1) || hasRevisionGapBefore(db, isForward ? position : previous.position)
         }
@@ -62,20 +64,22 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
         return !isForward || revision === from || hasRevisionGapBefore(db, position)
       })
     },
-    revisionsPage: (stream, revisions) => readPage(selectRevisions.iterate(stream, JSON.stringify(revisions), maxRowsPerPage), () => true),
+    revisionsPage: (stream, revisions) =>
+      readPage(selectRevisions.iterate(stream, JSON.stringify(revisions), maxRowsPerStreamPage), maxRowsPerStreamPage, () => true),
     revisionOf: (stream) => Number(selectLastRevision.get(stream)?.['revision'] ?? -1),
     hasEvent: (stream, id) => selectById.get(stream, id) !== undefined,
     lastEvent: (prefixes) => {
       const selectNewest = prepareEventQuery(db, buildPrefixCondition(prefixes.length), 'position DESC')
-      return readPage(selectNewest.iterate(...prefixes, 1), () => true).events[0]
+      return readPage(selectNewest.iterate(...prefixes, 1), 1, () => true).events[0]
     },
     logPage: (after, end, prefixes, limit) => {
       const scanStart = Math.max(after, 0)
       const scanEnd = Math.min(end, scanStart + maxPositionsPerPage)
-      const rows = getLogQuery(prefixes?.length).iterate(after, scanEnd, ...(prefixes ?? []), Math.min(limit, maxRowsPerPage))
+      const rows = getLogQuery(prefixes?.length).iterate(after, scanEnd, ...(prefixes ?? []), Math.min(limit, maxRowsPerLogPage))
       // Only an unfiltered read can detect missing positions.
       const { events, more } = readPage(
         rows,
+        maxRowsPerLogPage,
         ({ position }, previous) => prefixes !== undefined || position === (previous?.position ?? BigInt(scanStart)) + 1n,
       )
       return { events, position: more ? Number(events.at(-1)!.position) : scanEnd }
@@ -128,6 +132,7 @@ export class StoreCorruptedError extends StoreUnavailableError {}
 
 const readPage = (
   rows: Iterable<unknown>,
+  maxRows: number,
   isContiguous: (event: RecordedEvent, previous: RecordedEvent | undefined) => boolean,
 ): StreamPage => {
   const events: RecordedEvent[] = []
@@ -143,7 +148,7 @@ const readPage = (
       return { events, more: true }
     }
   }
-  return { events, more: events.length === maxRowsPerPage }
+  return { events, more: events.length === maxRows }
 }
 
 const parseRow = (row: EventRow, checksum: number): RecordedEvent => {

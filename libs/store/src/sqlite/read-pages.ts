@@ -57,10 +57,10 @@ async function* readStreamPages(reader: SqliteLogReader, stream: string, options
         )
       : reader.streamPage(stream, direction, nextRevision, remaining)
     yield* events
-    if (!more) {
+    remaining -= events.length
+    if (!more || remaining <= 0) {
       return
     }
-    remaining -= events.length
     nextRevision = events.at(-1)!.revision + step
     // Concurrent reads take turns. Otherwise, many long streams together would block the event loop.
     await yieldIfBusy()
