@@ -16,6 +16,7 @@ import {
 export interface StreamSegment {
   /** The name of the stream on the server. */
   readonly stream: string
+  readonly logicalStream: string
   /** The first revision in the segment (inclusive), as numbered on the server. */
   readonly first: number
   /** The end of the segment (exclusive), or Infinity for the segment that receives new events. */
@@ -102,14 +103,14 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
   /** Maps a logical stream (the name that readers see) to its segments. Lists only streams that events were moved into or out of. */
   const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
   /** The segments of moved streams, keyed by the name of the stream that physically stores them on the server. */
-  const segmentsByServerStream = new Map<string, readonly (StreamSegment & { readonly logicalStream: string })[]>()
+  const segmentsByServerStream = new Map<string, readonly StreamSegment[]>()
   /** Maps the category prefix of logical streams to the category prefixes of the server streams that store their moved events. */
   const serverCategories = new Map<string, Set<string>>()
   const rewrittenStreams = new Set<string>()
-  const rewrites: (Required<RewriteSummary> & { readonly position: bigint })[] = []
+  const rewrites: { readonly position: bigint; readonly streams: readonly string[]; readonly events: RewriteChunk['events'] }[] = []
 
   const getSegments = (stream: string): readonly StreamSegment[] =>
-    segmentsByLogicalStream.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
+    segmentsByLogicalStream.get(stream) ?? [{ stream, logicalStream: stream, first: 0, end: Infinity, shift: 0 }]
 
   /** Updates only the affected entries, because each startup replays one move per expired room. */
   const setSegments = (logicalStream: string, segments: readonly StreamSegment[]): void => {
@@ -117,15 +118,18 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       const otherSegments = segmentsByServerStream.get(stream)?.filter((segment) => segment.logicalStream !== logicalStream)
       segmentsByServerStream.set(stream, otherSegments ?? [])
     }
-    segmentsByLogicalStream.set(logicalStream, segments)
+    // `slice` and `concat` allocate arrays of the exact size. Spreading and `filter` reserve spare room, which adds up over many rooms.
+    segmentsByLogicalStream.set(logicalStream, segments.slice())
     for (const segment of segments) {
-      segmentsByServerStream.set(segment.stream, [...(segmentsByServerStream.get(segment.stream) ?? []), { ...segment, logicalStream }])
+      segmentsByServerStream.set(segment.stream, (segmentsByServerStream.get(segment.stream) ?? []).concat(segment))
     }
   }
 
   const applyMove = ({ from, to, end }: StreamMove): void => {
     const sourceSegments = getSegments(from)
-    const moved = sourceSegments.map((segment) => ({ ...segment, end: Math.min(segment.end, end - segment.shift) })).filter(isNonEmpty)
+    const moved = sourceSegments
+      .map((segment) => ({ ...segment, logicalStream: to, end: Math.min(segment.end, end - segment.shift) }))
+      .filter(isNonEmpty)
     const remaining = sourceSegments
       .map((segment) => ({ ...segment, first: Math.max(segment.first, end - segment.shift), shift: segment.shift - end }))
       .filter(isNonEmpty)
@@ -162,7 +166,8 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       const { stream, revision, position } = event
       const segment = segmentsByServerStream.get(stream)?.find(({ first, end }) => revision >= first && revision < end)
       const location = segment && { stream: segment.logicalStream, revision: revision + segment.shift }
-      return { ...event, ...location, ...replacementsByPosition.get(position) }
+      const { id, type, data, metadata } = replacementsByPosition.get(position) ?? event
+      return { ...event, ...location, id, type, data, metadata }
     },
 
     /** Summarizes the rewrites in the position range `(after, upTo]` that affected a matching stream. */
@@ -173,10 +178,11 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       if (relevant.length === 0) {
         return undefined
       }
+      const events = relevant.flatMap((rewrite) => rewrite.events)
       return {
         streams: [...new Set(relevant.flatMap(({ streams }) => streams))],
-        ids: relevant.flatMap(({ ids }) => ids),
-        positions: relevant.flatMap(({ positions }) => positions),
+        ids: events.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const),
+        positions: events.map(({ position }) => BigInt(position)),
       }
     },
 
@@ -191,8 +197,8 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       }
       incompleteRewrites.delete(rewritingId)
       const allEvents = chunks.flat()
-      for (const { position: eventPosition, id, type, data, metadata } of allEvents) {
-        replacementsByPosition.set(BigInt(eventPosition), { id, type, data, metadata })
+      for (const event of allEvents) {
+        replacementsByPosition.set(BigInt(event.position), event)
       }
       for (const move of moved) {
         applyMove(move)
@@ -200,8 +206,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       for (const stream of streams) {
         rewrittenStreams.add(stream)
       }
-      const ids = allEvents.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const)
-      rewrites.push({ position, streams, ids, positions: allEvents.map((event) => BigInt(event.position)) })
+      rewrites.push({ position, streams, events: allEvents })
       onRewritten?.(streams)
     },
   }
