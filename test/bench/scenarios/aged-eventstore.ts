@@ -59,6 +59,8 @@ export async function* measureExpiredRooms(bench: Bench): AsyncGenerator<Measure
     const startedAt = performance.now()
     const service = await bench.service(directory, { ...toSettings(prefix), RETENTION_DAYS: '30' })
     const seconds = (performance.now() - startedAt) / 1000
+    // After the first start, the server projects the whole ledger, which would slow down the later rounds.
+    await service.caughtUp()
     await waitUntilIdle(service.pid)
     const memory = describePeakMemory(label, service)
     await service.stop()
