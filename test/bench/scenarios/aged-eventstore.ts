@@ -3,7 +3,7 @@ import { openStore } from '#ledger/open'
 import { activitySettings } from '../../support/activity.js'
 import { silentLogger } from '../../support/test-logger.js'
 import { sdkAppId } from '../../support/test-settings.js'
-import { generateAgedLines } from '../aged-ledger.js'
+import { buildDerivedFiles, generateAgedLines } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { importCallbacks, importLines } from '../ledger.js'
 import type { Measurement } from '../measurement.js'
@@ -51,6 +51,8 @@ export async function* measureExpiredRooms(bench: Bench): AsyncGenerator<Measure
     const startedAt = Date.now() - 365 * 86_400_000
     await importCallbacks(directory, { run: 'show', shape: 'broadcasts', rooms, startedAt }, 2 * rooms, toSettings(prefix))
     await expireRooms(prefix, rooms)
+    // After the first start, the server projects the whole ledger, which would slow down the measured starts.
+    await buildDerivedFiles(bench, directory, toSettings(prefix))
     return { prefix }
   })
   const empty = { directory: await bench.createDirectory('empty'), prefix: createPrefix('empty') }
@@ -59,8 +61,6 @@ export async function* measureExpiredRooms(bench: Bench): AsyncGenerator<Measure
     const startedAt = performance.now()
     const service = await bench.service(directory, { ...toSettings(prefix), RETENTION_DAYS: '30' })
     const seconds = (performance.now() - startedAt) / 1000
-    // After the first start, the server projects the whole ledger, which would slow down the later rounds.
-    await service.caughtUp()
     await waitUntilIdle(service.pid)
     const memory = describePeakMemory(label, service)
     await service.stop()
