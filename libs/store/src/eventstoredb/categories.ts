@@ -25,8 +25,8 @@ interface LinkedEvent {
  *
  * @param retryForMs How long to retry while the server is unavailable.
  */
-export const createCategoryReader = (connection: EsdbConnection, retryForMs: number) => {
-  const timeouts = { retryForMs, idleTimeoutMs }
+export const createCategoryReader = (connection: EsdbConnection, retryForMs: number, { waitsForScans = true } = {}) => {
+  const timeouts = { retryForMs, idleTimeoutMs, waitsForScans }
   const readRecentEvents = (): Promise<RecordedEvent[]> =>
     readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
 

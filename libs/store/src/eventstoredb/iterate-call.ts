@@ -17,11 +17,13 @@ const ticksPerTimeout = 4
  *
  * @param idleTimeoutMs How long to wait for the next message. The client sets no deadline on reads, so it would otherwise wait forever for
  * a frozen server. Omit the timeout if the call may be idle for a long time.
+ * @param onIdle Called when half of the timeout remains.
  */
 export async function* iterateStreamingCall<T>(
   startCall: () => CancelableCall,
   signal: AbortSignal,
   idleTimeoutMs?: number,
+  onIdle?: () => void,
 ): AsyncGenerator<T> {
   const call = startCall()
   // The call is a Readable, but the client declares it with older stream types.
@@ -48,6 +50,9 @@ export async function* iterateStreamingCall<T>(
       return
     }
     idleTicks += 1
+    if (idleTicks === ticksPerTimeout - 1) {
+      onIdle?.()
+    }
     if (idleTicks > ticksPerTimeout) {
       stream.destroy(new CallStalledError('The request timed out'))
     }

@@ -1,16 +1,17 @@
-import type { ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { iterateStreamingCall } from './iterate-call.js'
 import { readLogFiltered, type LogRange } from './filtered-read.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
+import { createScanTimeout } from './scan-timeout.js'
 
 interface ReadTimeouts {
   /** How long to retry while the server is unavailable. */
   readonly retryForMs: number
   /** A read is canceled and restarted if the server sends nothing for this long. */
   readonly idleTimeoutMs: number
+  /** Whether a long scan gets more time while the server is responding. Default: true. */
+  readonly waitsForScans?: boolean
 }
 
 /**
@@ -19,14 +20,18 @@ interface ReadTimeouts {
  */
 export const readLogRange = async (
   connection: EsdbConnection,
-  { retryForMs, idleTimeoutMs }: ReadTimeouts,
+  { retryForMs, idleTimeoutMs, waitsForScans = true }: ReadTimeouts,
   range: LogRange & { readonly limit: number },
 ): Promise<RecordedEvent[]> => {
-  for (let { limit } = range; ; limit *= 4) {
-    const startCall = () => readLogFiltered(connection.client, { ...range, limit })
-    const received = await withRetry(connection, retryForMs, () =>
-      Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs), toRecordedEvent),
+  const scan = createScanTimeout(connection, idleTimeoutMs)
+  const read = (limit: number): Promise<(RecordedEvent | undefined)[]> => {
+    const messages = scan.iterate(() => readLogFiltered(connection.client, { ...range, limit }))
+    return Array.fromAsync(messages, toRecordedEvent).catch((error: Error) =>
+      waitsForScans && scan.extendAfter(error) ? read(limit) : Promise.reject(error),
     )
+  }
+  for (let { limit } = range; ; limit *= 4) {
+    const received = await withRetry(connection, retryForMs, () => read(limit))
     const events = received.filter((event) => event !== undefined)
     if (events.length >= range.limit || received.length < limit) {
       return events.slice(0, range.limit)

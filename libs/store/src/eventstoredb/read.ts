@@ -8,6 +8,7 @@ import { readLogFiltered } from './filtered-read.js'
 import { readLogRange } from './read-range.js'
 import { isTombstone, isSystemStream, parseMetadataStream, toRecordedEvent } from './recorded-event.js'
 import { createStoreClosedError, createRetryPolicy } from './retry.js'
+import { createScanTimeout } from './scan-timeout.js'
 
 /** If the server sends nothing for this long, the read is canceled and resumed from its last event. */
 const idleTimeoutMs = 5_000
@@ -50,9 +51,10 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     isNew = () => true,
   }: ResumableRead): AsyncGenerator<RecordedEvent> {
     const retryPolicy = createRetryPolicy(connection, retryForMs)
+    const scan = stream === undefined ? createScanTimeout(connection, idleTimeoutMs) : undefined
     while (!isDone()) {
       try {
-        for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
+        for await (const resolved of scan?.iterate(startCall) ?? iterateStreamingCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
           const event = toRecordedEvent(resolved)
           const change = event ? undefined : toStreamChange(resolved)
           if (change) {
@@ -72,7 +74,9 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
           onChange({ kind: 'deleted', stream: (error as StreamDeletedError).streamName })
           return
         }
-        await retryPolicy.waitOrThrow(error, stream)
+        if (!scan?.extendAfter(error)) {
+          await retryPolicy.waitOrThrow(error, stream)
+        }
       }
     }
   }

@@ -52,7 +52,8 @@ export const createEsdbProjections = (
   const names = [...projections.keys()]
   const admin = createProjectionAdminClient(connection, retryDeploymentForMs, namePrefix)
   const statusAdmin = createProjectionAdminClient(connection, retryStatusForMs, namePrefix)
-  const categoryReader = createCategoryReader(connection, retryStatusForMs)
+  // The status is polled, so long scans would pile up on the server.
+  const categoryReader = createCategoryReader(connection, retryStatusForMs, { waitsForScans: false })
   const deployments = createDeploymentCache(statusAdmin, names)
 
   const requireProjection = (name: string) => {
