@@ -104,9 +104,11 @@ describe('the broadcast series', () => {
 
         const steps = splitIntoSteps(from, to, step, zone)!
         expect(finishCalculation(reader.calculateBroadcastSeries(steps, now))).toEqual(expected)
+        // A summary by owner counts a finished ownership in full, so it can be compared only once every owner change has occurred.
+        const afterLastFact = Math.max(now, ...rooms.flat().map(({ metadata }) => Date.parse(metadata.occurredAt)))
         for (const filter of [{}, { owner: ['anna', 'eve'] }, { roomId: ['room 0', 'room 2'] }]) {
-          const summary = finishCalculation(reader.sumBroadcasts('owner', [{ key: '', from, to }], now, filter))
-          expect(sumMs(finishCalculation(reader.calculateBroadcastSeries(steps, now, filter)))).toBe(sumMs(summary))
+          const summary = finishCalculation(reader.sumBroadcasts('owner', [{ key: '', from, to }], afterLastFact, filter))
+          expect(sumMs(finishCalculation(reader.calculateBroadcastSeries(steps, afterLastFact, filter)))).toBe(sumMs(summary))
         }
       }),
       { numRuns: scaleCaseCount(1500), seed: 62 },
