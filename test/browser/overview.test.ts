@@ -64,6 +64,20 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
       expect(await rows.count()).toBe(3)
     })
 
+    it('follows a menu link while the overview is still loading', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/keys')
+      const overviewRequested = Promise.withResolvers()
+      // The request is never answered.
+      await page.route('**/overview-*.js', () => overviewRequested.resolve())
+      await page.goto(setup.world.url, { waitUntil: 'commit' })
+      await overviewRequested.promise
+
+      await page.getByRole('link', { name: 'Rooms', exact: true }).click()
+
+      expect(await page.evaluate('location.pathname')).toBe('/rooms')
+      await page.getByRole('button', { name: 'Create room' }).waitFor()
+    })
+
     it('names the requester of a command in the feed, and emphasizes the names', async () => {
       const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
       const summary = page.getByText('all changed the owner from anna to ben.')

@@ -58,6 +58,11 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
 export const HomeRedirect = () => {
   const texts = useUiStrings().states
   const [first] = useMenuPages()
+  const { pathname } = useLocation()
+  // The router keeps rendering this route until the next page has loaded. Another redirect would undo a click on the menu.
+  if (pathname !== '/') {
+    return null
+  }
   return first ? <Navigate to={first.to} replace /> : <Notice title={texts.forbidden} />
 }
 
