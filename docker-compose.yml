@@ -225,6 +225,8 @@ services:
     stop_grace_period: 15s
     depends_on: { service-a: { condition: service_healthy }, service-b: { condition: service_healthy } }
     ports: ['127.0.0.1:${CLUSTER_PORT:-8080}:8080']
+    # With several threads, Caddy can cancel a held callback. See deploy/systemd/caddy.conf.
+    environment: { GOMAXPROCS: '1' }
     configs: [{ source: proxy, target: /etc/caddy/Caddyfile }]
     healthcheck:
       test: [CMD, wget, --quiet, --output-document=/dev/null, 'http://127.0.0.1:8080/health/live']

@@ -13,7 +13,7 @@ export interface Caddy {
   log(): string
 }
 
-/** Starts Caddy with a shipped Caddyfile until the test ends. Only the addresses and the certificate are replaced. */
+/** Starts Caddy with a shipped Caddyfile and environment until the test ends. Only the addresses and the certificate are replaced. */
 export const startCaddy = async (caddyfile: string, instancePorts: readonly number[]): Promise<Caddy> => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-caddy-'))
   const certificate = await createCertificate()
@@ -27,7 +27,8 @@ export const startCaddy = async (caddyfile: string, instancePorts: readonly numb
   await writeFile(join(directory, 'Caddyfile'), config)
   await writeFile(join(directory, 'key.pem'), certificate.key)
 
-  const caddy = startExternalProgram('caddy', ['run'], { cwd: directory, env: { HOME: directory } })
+  const [, variable, value] = /^Environment=(\w+)=(.*)$/m.exec(await readFile('deploy/systemd/caddy.conf', 'utf8'))!
+  const caddy = startExternalProgram('caddy', ['run'], { cwd: directory, env: { HOME: directory, [variable!]: value! } })
   // The vendor does not document its HTTP version, so this client offers both.
   const dispatcher = new Agent({ connect: { ca: certificate.cert }, allowH2: true })
   onTestFinished(async () => {
