@@ -67,7 +67,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
     it('follows a menu link while the overview is still loading', async () => {
       const page = await openConsole(setup.browser, setup.world, '/keys')
       const overviewRequested = Promise.withResolvers()
-      // The request is never answered.
+      // Leave the request for the overview's code pending, so that the page never finishes loading.
       await page.route('**/overview-*.js', () => overviewRequested.resolve())
       await page.goto(setup.world.url, { waitUntil: 'commit' })
       await overviewRequested.promise

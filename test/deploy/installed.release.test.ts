@@ -21,7 +21,7 @@ const pathsByNodeVersion = {
   "the machine's own Node": systemPath,
   [`Node ${process.versions.node}`]: [dirname(process.execPath), systemPath].join(delimiter),
 }
-/** Only a full run installs from the Git URL, because npm then downloads everything that builds the package. */
+/** Only `npm run test:all` installs from the Git URL, because npm then downloads everything that builds the package. */
 const sources = [
   { name: 'a tarball', specifier: `./${tarballName}` },
   ...(isFullTestRun ? [{ name: 'a Git URL', specifier: `git+file://${root}` }] : []),
@@ -149,7 +149,7 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     expect(tree.dependencies['room-ledger'].scarfSettings).toEqual({ enabled: false })
   })
 
-  // Only a full run downloads Jest.
+  // This test downloads Jest, so only `npm run test:all` includes it.
   if (isFullTestRun) {
     it('works in a Nest 10 project, with its default settings for TypeScript and Jest', async () => {
       const project = join(directory, 'nest')
