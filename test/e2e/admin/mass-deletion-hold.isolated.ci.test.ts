@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { maxQuietMs } from '../../../libs/ledger/src/reconciliation/reconciler.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const roomIds = Array.from({ length: 24 }, (_, n) => `held ${String(n).padStart(2, '0')}`)
-/** The drift scan skips a room for up to this long after its latest event. */
-const quietMs = 3_000
 
 describe('the mass-deletion hold', () => {
   let world: World
@@ -22,7 +21,7 @@ describe('the mass-deletion hold', () => {
       await steps.actAtVendor('dissolve', roomId)
     }
     // If only the first few rooms were old enough to be checked, the scan would take them for ordinary deletions.
-    await world.restart({ RECONCILE_RATE: '100' }, () => delay(quietMs))
+    await world.restart({ RECONCILE_RATE: '100' }, () => delay(maxQuietMs))
     await eventually(async () => (await getDrift()).state === 'held')
   })
   afterAll(() => world.close())

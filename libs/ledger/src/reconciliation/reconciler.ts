@@ -13,7 +13,7 @@ const vendorTimeoutMs = 3000
 /** The delay before checking an operation with the vendor when no callback is expected. It gives an unexpected callback time to arrive. */
 const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
-const maxQuietMs = 3_000
+export const maxQuietMs = 3_000
 
 export interface ReconcilerDeps extends RoomReconciliationDeps {
   readonly store: EventStore
