@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import request from 'supertest'
 import { createSandbox, type Sandbox, type SandboxOptions } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
-import { signCallback } from '#live-engine/wire'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
 import { createValidatingClient } from './openapi-validation.js'
 import { allScopes, buildKeyEntry } from './keys-file.js'
+import { buildSignedQuery } from './signed-query.js'
 import { adminAccount, sdkAppId, secretKey, buildTestSettings, token } from './test-settings.js'
 import { engineUnderTest, openTestStore, type TestStore } from './test-store.js'
 
@@ -92,16 +92,12 @@ export const createWorld = async (
       return createValidatingClient(service.url)
     },
     callback: (body, { command, query = {}, path = '/callbacks/live' } = {}) => {
-      const requestTime = String(Math.floor(Date.now() / 1000))
       const callbackCommand = command ?? (typeof body === 'object' && 'CallbackCommand' in body ? String(body.CallbackCommand) : '')
-      const search = new URLSearchParams({
-        SdkAppid: String(sdkAppId),
+      const search = buildSignedQuery({
         CallbackCommand: callbackCommand,
         contenttype: 'json',
         ClientIP: '127.0.0.1',
         OptPlatform: 'Android',
-        RequestTime: requestTime,
-        Sign: signCallback(token, requestTime),
         ...query,
       })
       const text = typeof body === 'string' ? body : JSON.stringify(body)

@@ -1,11 +1,11 @@
 import { cp, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { signCallback } from '#live-engine/wire'
 import { buildCreateCallback, buildDestroyCallback } from '../../support/on-air-steps.js'
 import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
 import { runProgram } from '../../support/program.js'
-import { buildTestSettings, createApiCaller, sdkAppId, token } from '../../support/test-settings.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { buildTestSettings, createApiCaller } from '../../support/test-settings.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { checkout, type Service } from '../service.js'
@@ -71,8 +71,7 @@ const startOnCopy = async (bench: Bench, name: string, bodies: Generator<object>
 
 /** Returns the response time in milliseconds. */
 const sendCallback = async ({ url }: Service, body: { readonly CallbackCommand: string }): Promise<number> => {
-  const time = String(Math.floor(Date.now() / 1000))
-  const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&RequestTime=${time}&Sign=${signCallback(token, time)}`
+  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
   const sentAt = performance.now()
   const response = await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })
   await response.text()

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { openSqliteEventStore } from '#store/sqlite'
-import { signCallback } from '#live-engine/wire'
 import { buildLoadCallback } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
 import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { serve, waitForUrl, type Program } from '../../support/program.js'
 import { listFullDiskSimulations, type FillableDisk, type FullDiskSimulation } from '../../support/full-disk.js'
@@ -48,13 +48,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
   const getReadinessStatus = async (): Promise<number> => (await call('GET', '/health/ready')).status
   const send = async (n: number) => {
     const { body } = buildLoadCallback(rooms, n, startedAt)
-    const RequestTime = String(Math.floor(Date.now() / 1000))
-    const query = new URLSearchParams({
-      SdkAppid: String(sdkAppId),
-      CallbackCommand: body.CallbackCommand,
-      RequestTime,
-      Sign: signCallback(token, RequestTime),
-    })
+    const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
     const response = await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })
     return { status: response.status, retryAfter: response.headers.get('retry-after'), body: await response.json() }
   }

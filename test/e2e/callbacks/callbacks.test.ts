@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
+import { buildSignedQuery } from '../../support/signed-query.js'
 import { createWorld, token, type World } from '../../support/world.js'
 
 const acknowledgment = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
@@ -124,13 +125,7 @@ describe('the callback endpoint', () => {
     })
 
     it('responds to invalid UTF-8 with 400', async () => {
-      const requestTime = String(Math.floor(Date.now() / 1000))
-      const query = new URLSearchParams({
-        SdkAppid: '1400000000',
-        CallbackCommand: 'Live.CallbackAfterCreateRoom',
-        RequestTime: requestTime,
-        Sign: signCallback(token, requestTime),
-      })
+      const query = buildSignedQuery({ CallbackCommand: 'Live.CallbackAfterCreateRoom' })
       const body = Buffer.concat([Buffer.from('{"RoomId":"'), Buffer.from([0xc3, 0x28]), Buffer.from('"}')])
       const response = await fetch(`${world.url}/callbacks/live?${query}`, { method: 'POST', body })
       expect(response.status).toBe(400)

@@ -1,7 +1,7 @@
 import { request as rawRequest } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { signCallback } from '#live-engine/wire'
-import { createWorld, sdkAppId, token, type World } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { createWorld, type World } from '../../support/world.js'
 
 const buildUpdateCallback = (RoomId: string, EventTime: number) => ({
   CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
@@ -21,9 +21,7 @@ describe('the callback endpoint, given an unusual request', () => {
   /** Uses Node's raw client, because other HTTP clients normalize or reject an invalid Content-Type. */
   const post = (contentType: string | undefined, body: object): Promise<number> =>
     new Promise((resolve, reject) => {
-      const requestTime = String(Math.floor(Date.now() / 1000))
-      const sign = signCallback(token, requestTime)
-      const url = new URL(`${world.url}/callbacks/live?SdkAppid=${sdkAppId}&Sign=${sign}&RequestTime=${requestTime}`)
+      const url = `${world.url}/callbacks/live?${buildSignedQuery()}`
       const request = rawRequest(url, { method: 'POST', headers: contentType === undefined ? {} : { 'Content-Type': contentType } })
       request.on('response', (response) => resolve((response.resume(), response.statusCode ?? 0))).on('error', reject)
       request.end(JSON.stringify(body))

@@ -2,7 +2,6 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { signCallback } from '#live-engine/wire'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { startDouble } from '../../double/index.js'
 import { callProgram } from '../../support/call-program.js'
@@ -10,7 +9,8 @@ import { createKillableServer } from '../../support/chaos/killable-server.js'
 import { findFilesContaining } from '../../support/file-search.js'
 import { findFreePort } from '../../support/free-port.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../support/on-air-steps.js'
-import { buildTestSettings, createApiCaller, sdkAppId, token, writeKey } from '../../support/test-settings.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../support/test-settings.js'
 import { readServerEvents } from '../../support/test-store.js'
 
 const account = 'annabelle'
@@ -55,8 +55,7 @@ it('removes an erased account from disk by the documented procedure, and misses 
   const responses: Promise<unknown>[] = []
   const send = (body: { readonly CallbackCommand: string }) => {
     const { url } = [...instances.values()][responses.length % instances.size]!
-    const time = String(Math.floor(Date.now() / 1000))
-    const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&RequestTime=${time}&Sign=${signCallback(token, time)}`
+    const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
     responses.push(callApi(`${url}/callbacks/live?${query}`, 'POST', body).then(({ status }) => status, String))
   }
   const restartOneAtATime = async (url: string, options = {}) => {

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { signCallback } from '../../../libs/live-engine/src/sdk/index.js'
-import { createWorld, sdkAppId, token } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { createWorld } from '../../support/world.js'
 
 const burstSize = 400
 
@@ -20,8 +20,7 @@ it('responds to a callback before most of a burst of API requests that arrived e
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()))
   await Promise.all(sockets.map((socket) => send(socket, 'GET /health/live')))
   const command = 'Live.CallbackBeforeSendGift'
-  const time = Math.floor(Date.now() / 1000)
-  const query = `SdkAppid=${sdkAppId}&CallbackCommand=${command}&RequestTime=${time}&Sign=${signCallback(token, time)}`
+  const query = buildSignedQuery({ CallbackCommand: command })
 
   const apiStatuses: string[] = []
   const burst = sockets.slice(1).map(async (socket) => apiStatuses.push(await send(socket, 'GET /problems/room-destroyed')))

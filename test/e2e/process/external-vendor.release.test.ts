@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { signCallback } from '#live-engine/wire'
+import { buildSignedQuery } from '../../support/signed-query.js'
 import { createApiCaller, buildTestSettings, writeKey, type ApiCaller } from '../../support/test-settings.js'
 import { waitForUrl, type Program } from '../../support/program.js'
 import { setUpServiceProcesses } from '../../support/service-processes.js'
@@ -81,13 +81,7 @@ describe('the service process with an external vendor', () => {
     const acknowledgedTimes: number[] = []
     const rename = async (url: string, EventTime: number): Promise<boolean> => {
       const CallbackCommand = 'Live.CallbackAfterUpdateRoomInfo'
-      const RequestTime = String(Math.floor(Date.now() / 1000))
-      const query = new URLSearchParams({
-        SdkAppid: String(sdkAppId),
-        CallbackCommand,
-        RequestTime,
-        Sign: signCallback(token, RequestTime),
-      })
+      const query = buildSignedQuery({ CallbackCommand })
       const body = JSON.stringify({
         CallbackCommand,
         Operator_Account: 'anna',

@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
-import { signCallback } from '#live-engine/wire'
 import { findFilesContaining } from '../../support/file-search.js'
 import { findFreePort } from '../../support/free-port.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../support/on-air-steps.js'
 import { runProgram, waitForUrl, type Program } from '../../support/program.js'
 import { startReceiver } from '../../support/receiver.js'
 import { startService } from '../../support/sandbox.js'
-import { buildTestSettings, createApiCaller, sdkAppId, token, writeKey } from '../../support/test-settings.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { buildTestSettings, createApiCaller, token, writeKey } from '../../support/test-settings.js'
 import { openTestStore } from '../../support/test-store.js'
 import { unknownHost } from '../../support/unreachable.js'
 
@@ -47,8 +47,7 @@ const setUp = async (engine: 'sqlite' | 'eventstoredb') => {
 }
 
 const send = async (url: string, body: object, signingToken = token): Promise<number> => {
-  const requestTime = String(Math.floor(Date.now() / 1000))
-  const query = `SdkAppid=${sdkAppId}&RequestTime=${requestTime}&Sign=${signCallback(signingToken, requestTime)}`
+  const query = buildSignedQuery({}, signingToken)
   return (await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })).status
 }
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { signCallback } from '#live-engine/wire'
 import { buildKeyEntry } from '../../support/keys-file.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
 import { createApiCaller, buildTestSettings } from '../../support/test-settings.js'
 import { serve, waitForUrl, type Program } from '../../support/program.js'
 import { getRaw, sendRaw } from '../../support/raw-request.js'
@@ -63,10 +63,6 @@ describe('the service process', () => {
     expect(entries.filter(({ msg }) => msg.startsWith('Mapped')).length).toBeGreaterThan(50)
   })
 
-  const buildSignedQuery = () => {
-    const RequestTime = String(Math.floor(Date.now() / 1000))
-    return `SdkAppid=${sdkAppId}&RequestTime=${RequestTime}&Sign=${signCallback(token, RequestTime)}`
-  }
   const sendCallback = (body: object, path = `/callbacks/live/${pathSecret}`) =>
     fetch(`${url}${path}?${buildSignedQuery()}`, { method: 'POST', body: JSON.stringify(body) }).then(({ status }) => status)
   const get = (path: string, headers: Record<string, string> = {}) => getRaw(url, path, headers).then(({ status }) => status)

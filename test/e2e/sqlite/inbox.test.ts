@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { signCallback } from '#live-engine/wire'
 import { findFilesContaining } from '../../support/file-search.js'
 import {
   buildCreateCallback,
@@ -13,7 +12,8 @@ import {
 } from '../../support/on-air-steps.js'
 import { startReceiver } from '../../support/receiver.js'
 import { expectInboxToDrain, readBacklog, whileStoreIsLocked } from '../../support/store-outage.js'
-import { createWorld, sdkAppId, token, type World } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { createWorld, type World } from '../../support/world.js'
 
 const giftHook = 'Live.CallbackBeforeSendGift'
 const refusal = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 7 }
@@ -47,8 +47,7 @@ afterAll(async () => {
 
 /** Sends a callback and closes the connection without waiting for the response. */
 const sendAndDisconnect = async (body: { CallbackCommand: string; [field: string]: unknown }): Promise<void> => {
-  const time = String(Math.floor(Date.now() / 1000))
-  const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&RequestTime=${time}&Sign=${signCallback(token, time)}`
+  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
   const text = JSON.stringify(body)
   const socket = connect(Number(new URL(world.url).port), '127.0.0.1')
   socket.write(`POST /callbacks/live?${query} HTTP/1.1\r\nHost: x\r\nContent-Length: ${text.length}\r\n\r\n${text}`, () => socket.destroy())

@@ -11,8 +11,8 @@ import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { copyLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
-import { signCallback } from '#live-engine/wire'
 import { startDouble } from '../../double/index.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
 import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
 
 /**
@@ -124,14 +124,8 @@ describe('the service, on a data directory from a pre-release version', () => {
       JSON.stringify(body, null, 2),
       JSON.stringify(Object.fromEntries(Object.entries(body).toReversed())),
     ]) {
-      const time = String(Math.floor(Date.now() / 1000))
-      const query = {
-        SdkAppid: String(sdkAppId),
-        CallbackCommand: body.CallbackCommand,
-        RequestTime: time,
-        Sign: signCallback(token, time),
-      }
-      await request(service.url).post('/callbacks/live').query(query).set('Content-Type', 'application/json').send(text).expect(200)
+      const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
+      await request(service.url).post(`/callbacks/live?${query}`).set('Content-Type', 'application/json').send(text).expect(200)
     }
     expect((await getRoom('twice')).revision).toBe(before)
   })

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { signCallback } from '#live-engine/wire'
 import type { CommandKind } from '../room-steps.js'
-import { sdkAppId, token } from '../world.js'
+import { buildSignedQuery } from '../signed-query.js'
 import type { ChaosEnvironment } from './environment.js'
 
 /**
@@ -96,10 +95,7 @@ export const createChaosClients = (environment: ChaosEnvironment) => {
     sendCallback: async (body: { readonly CallbackCommand: string }): Promise<boolean> => {
       const text = JSON.stringify(body)
       for (const deadline = Date.now() + retryTimeoutMs; Date.now() < deadline; await delay(100)) {
-        const RequestTime = String(Math.floor(Date.now() / 1000))
-        const { CallbackCommand } = body
-        const Sign = signCallback(token, RequestTime)
-        const query = new URLSearchParams({ SdkAppid: String(sdkAppId), CallbackCommand, RequestTime, Sign })
+        const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
         const status = await fetch(`${environment.callbacks.url}/callbacks/live?${query}`, {
           method: 'POST',
           headers: { 'Content-Type': 'application/json' },

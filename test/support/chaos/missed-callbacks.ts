@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished } from 'vitest'
-import { signCallback } from '../../../libs/live-engine/src/sdk/index.js'
 import { startCaddy, type Caddy } from '../caddy.js'
 import { findFreePort } from '../free-port.js'
 import { buildSeatsCallback } from '../on-air-steps.js'
 import { runProgram, type Program } from '../program.js'
-import { buildTestSettings, sdkAppId, token, writeKey, createApiCaller, type ApiCaller } from '../test-settings.js'
+import { buildSignedQuery } from '../signed-query.js'
+import { buildTestSettings, writeKey, createApiCaller, type ApiCaller } from '../test-settings.js'
 import { readStoreEvents } from '../test-store.js'
 
 /** The vendor sends 20 callbacks a second, waits 2 s for each response, and never retries. */
@@ -57,8 +57,7 @@ const sendCallback = async (caddy: Caddy, number: number): Promise<SentCallback>
     EventTime: sentAt,
   }
   const body = number % 2 === 0 ? ownerChange : buildSeatsCallback(roomId, { 0: account }, sentAt)
-  const time = Math.floor(sentAt / 1000)
-  const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&RequestTime=${time}&Sign=${signCallback(token, time)}`
+  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
   const status = await caddy.send(`/callbacks/live?${query}`, { body, timeoutMs: vendorTimeoutMs })
   return { account, sentAt, endedAt: Date.now(), status }
 }
