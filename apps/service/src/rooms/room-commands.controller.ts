@@ -22,7 +22,8 @@ import { presentOperation, rejectedOperationProblem, type PresentedOperation } f
 @ApiHeader({
   name: 'Idempotency-Key',
   required: false,
-  description: 'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire.',
+  description:
+    'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit, but loses its effect once retention has emptied its command.',
 })
 @ApiHeader({
   name: 'If-Match',
