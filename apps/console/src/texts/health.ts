@@ -164,7 +164,7 @@ export const healthTexts = {
       'store-tls': [undefined, 'EVENT_STORE_URL 含有 tls=false：途中的任何人都能读取和改动账本。'],
       'signing-key-apart': [
         undefined,
-        'AUDIT_SIGNING_KEY_FILE 在数据文件夹中：请在安全的地方保存一份副本。没有它，就无法再以本账本的名义签名。',
+        'AUDIT_SIGNING_KEY_FILE 在数据文件夹中：请在安全的地方保存一份副本。没有它，就无法再以本账本的名义签名。要完成此项，请将密钥移出 DATA_DIR，并将该变量设为新路径。',
       ],
     } as Readonly<Record<string, readonly (string | undefined)[]>>,
   },

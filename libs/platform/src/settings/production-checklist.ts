@@ -59,7 +59,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     ],
     'signing-key-apart': [
       !isInside(dataDir, audit.signingKeyFile),
-      `AUDIT_SIGNING_KEY_FILE: keep a copy of ${audit.signingKeyFile} in a safe place. Without it, this ledger cannot sign new checkpoints`,
+      `AUDIT_SIGNING_KEY_FILE: keep a copy of ${audit.signingKeyFile} in a safe place. Without it, this ledger cannot sign new checkpoints. To complete this step, move the key out of DATA_DIR and set this variable to its new path`,
       true,
     ],
     'reason-required': [
