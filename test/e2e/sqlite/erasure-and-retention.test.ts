@@ -102,7 +102,7 @@ it('keeps a seat callback that arrives before the create of an expired room ID, 
   expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 })
 
-it('lists the holds and releases that a restored backup lacks', async () => {
+it('lists the holds and releases that a restored backup lacks before the erasures, and ends with a reminder', async () => {
   const outside = `${world.directory}-backups`
   onTestFinished(() => rm(outside, { recursive: true, force: true }))
   const run = (...args: string[]) => callProgram(args, buildTestSettings(world.directory, world.sandbox.url), world.directory)
@@ -115,5 +115,7 @@ it('lists the holds and releases that a restored backup lacks', async () => {
     const { stdout } = await run('restore', `${outside}/first`, '--move-to', `${outside}/old`)
     expect(stdout).toMatch(new RegExp(`lacks 1 legal hold.*\n  ${later.holdId} room live_lina`))
     expect(stdout).toMatch(new RegExp(`lacks the release of 1 legal hold.*\n  ${earlier.holdId} account melina`))
+    expect(stdout.indexOf('legal hold')).toBeLessThan(stdout.indexOf('every erasure'))
+    expect(stdout).toMatch(/Before you start the service, read the note on legal holds above\.\n$/)
   })
 })

@@ -49,5 +49,5 @@ export const describeLostErasures = (replaced: ReplacedLedger | undefined, erasu
   const lines = lost.map(({ data, metadata }) =>
     toSingleLine([data['erasureId'], data['requestedAt'] ?? metadata['recordedAt'], data['reason'] ?? ''].map(String).join(' ')),
   )
-  return `The backup lacks ${formatCount(lost.length, 'erasure')}. Erase those accounts again with room-ledger erase:\n  ${lines.join('\n  ')}`
+  return `The backup lacks ${formatCount(lost.length, 'erasure')}. Erase those accounts again with room-ledger erase or POST /v1/erasures:\n  ${lines.join('\n  ')}`
 }

@@ -58,10 +58,11 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const subscriberChanges = describeRestoredSubscribers(await readLedgerFile(stagedFile, readSubscribers), replaced?.subscribers)
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
 
-  // Print the lost erasures now. If a later step is interrupted, a second run cannot list them, because the old ledger has been moved away.
+  // Print what was lost now. If a later step is interrupted, a second run cannot list it, because the old ledger has been moved away.
+  // Holds come first, because a repeated erasure could remove the data that a lost hold covered.
+  print(lostHolds)
   print(`${lostErasures}\n`)
   print(subscriberChanges)
-  print(lostHolds)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseOldDataDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(
@@ -75,6 +76,9 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
     copySigningKey(backup.key, settings.audit.signingKeyFile)
   }
   print(`Restored ${formatCount(eventCount, 'event')} to ${ledgerFile}\n${describeNextStep(settings, restore)}\n`)
+  if (lostHolds !== '') {
+    print('Before you start the service, read the note on legal holds above.\n')
+  }
 }
 
 const assertValidReason = (reason: string | undefined): void => {
@@ -153,9 +157,9 @@ const describeNextStep = ({ audit }: Settings, restore: RestoreRecord | undefine
     const loss = restore.checkpoint
       ? ` The log is no longer consistent with the signed checkpoint of ${restore.checkpoint.size} events.`
       : ''
-    return `Recorded restore ${restore.number} in the audit log.${loss} You can start the service.`
+    return `Recorded restore ${restore.number} in the audit log.${loss}`
   }
   return audit.checkpointSink === undefined
     ? 'The restore is not recorded in the audit log. To record it, run this command again with --reason before you start the service.'
-    : 'Start the service. If the sink has a later checkpoint, signing stops until you acknowledge the restore with POST /v1/audit/restores.'
+    : 'If the sink has a later checkpoint, signing stops until you acknowledge the restore with POST /v1/audit/restores.'
 }
