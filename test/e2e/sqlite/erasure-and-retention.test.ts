@@ -102,7 +102,7 @@ it('keeps a seat callback that arrives before the create of an expired room ID, 
   expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 })
 
-it('lists the holds and releases that a restored backup lacks before the erasures, and ends with a reminder', async () => {
+it('lists lost holds and releases first in the output of a restore, and ends with a reminder', async () => {
   const outside = `${world.directory}-backups`
   onTestFinished(() => rm(outside, { recursive: true, force: true }))
   const run = (...args: string[]) => callProgram(args, buildTestSettings(world.directory, world.sandbox.url), world.directory)

@@ -58,8 +58,8 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const subscriberChanges = describeRestoredSubscribers(await readLedgerFile(stagedFile, readSubscribers), replaced?.subscribers)
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
 
-  // Print what was lost now. If a later step is interrupted, a second run cannot list it, because the old ledger has been moved away.
-  // Holds come first, because a repeated erasure could remove the data that a lost hold covered.
+  // Print these lists before the old ledger is moved. If a later step is interrupted, a second run has no ledger to compare the backup with.
+  // Legal holds come first, because the operator must place them again before repeating an erasure that could remove their data.
   print(lostHolds)
   print(`${lostErasures}\n`)
   print(subscriberChanges)

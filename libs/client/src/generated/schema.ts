@@ -4671,7 +4671,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit, but loses its effect once retention has emptied its command. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -4907,7 +4907,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit, but loses its effect once retention has emptied its command. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5020,7 +5020,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit, but loses its effect once retention has emptied its command. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5158,7 +5158,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit, but loses its effect once retention has emptied its command. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
