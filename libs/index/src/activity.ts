@@ -1,4 +1,4 @@
-import type { Fact, OperationStatus, Request } from '#room'
+import type { Fact, OperationStatus, Request, Requester } from '#room'
 import { periodConditions, type PagedQuery, type PageRequest } from './paging.js'
 
 export interface ActivityFilter {
@@ -24,15 +24,29 @@ export interface ActivityItem {
   /** The current status of the operation. */
   readonly status?: OperationStatus
   readonly reason?: string
+  /** The credential that sent the command. */
+  readonly requestedBy?: Requester
+  /** The account that an owner change made the owner, or that a request asked for. */
+  readonly newOwner?: string
   /** Present if the event came from an imported file. */
   readonly imported?: true
 }
 
+const selectFromOperation = (expression: string): string =>
+  `(SELECT ${expression} FROM operations WHERE operations.operation_id = actions.operation_id)`
+
+const reportedNewOwner = `(
+  SELECT to_account FROM owner_changes
+  WHERE room_id = actions.room_id AND at = actions.at AND from_account IS NOT NULL AND view ->> 'revision' = actions.revision
+)`
+
 /** The status is read with the page, because it changes after the request. `json_patch` drops the fields that are null. */
 const view = `json_patch('{}', json_object(
   'at', at, 'roomId', room_id, 'type', type, 'eventId', event_id, 'role', role, 'operationId', operation_id,
-  'status', (SELECT status FROM operations WHERE operations.operation_id = actions.operation_id),
-  'reason', json((SELECT view -> 'reason' FROM operations WHERE operations.operation_id = actions.operation_id)),
+  'status', ${selectFromOperation('status')},
+  'reason', json(${selectFromOperation("view -> 'reason'")}),
+  'requestedBy', json(${selectFromOperation("view -> 'requestedBy'")}),
+  'newOwner', iif(type = 'OwnerChanged', ${reportedNewOwner}, ${selectFromOperation("view ->> '$.parameters.newOwner'")}),
   'imported', json(iif(is_imported, 'true', NULL))
 )) AS view`
 

@@ -12,6 +12,8 @@ export interface AnomalyFilter {
   readonly routine?: boolean | undefined
   /** Matches anomalies whose `knownAt` is at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string | undefined
+  /** Matches anomalies whose `knownAt` is before this time. */
+  readonly until?: string | undefined
 }
 
 export interface AnomaliesPage extends Page<Anomaly> {
@@ -19,13 +21,14 @@ export interface AnomaliesPage extends Page<Anomaly> {
   readonly total: { readonly [Kind in AnomalyKind]?: number }
 }
 
-export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since }: AnomalyFilter): readonly SqlCondition[] => [
+export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since, until }: AnomalyFilter): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
   ...optionalCondition(roomId, 'room_id = ?'),
   // The value is written into the SQL text. With a bound parameter, SQLite would not use the partial index of reviewed anomalies.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
   ...(routine === undefined ? [] : [[`is_routine = ${Number(routine)}`] as const]),
   ...optionalCondition(since, 'known_at >= ?'),
+  ...optionalCondition(until, 'known_at < ?'),
 ]
 
 /** The sort order of the anomaly list: newest first. */
@@ -36,7 +39,7 @@ export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'eve
  * by room or time.
  */
 export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
-  const usesCountsTable = filter.roomId === undefined && filter.since === undefined
+  const usesCountsTable = (filter.roomId ?? filter.since ?? filter.until) === undefined
   const where = anomalyConditions(filter).map(([sql]) => `AND ${sql}`)
   return `SELECT kind, ${usesCountsTable ? 'sum(count)' : 'count(*)'} AS total FROM ${usesCountsTable ? 'anomaly_counts' : 'anomalies'}
     WHERE true ${where.join(' ')} GROUP BY +kind HAVING total > 0`

@@ -6,9 +6,9 @@ export interface OwnerChangeFilter {
   readonly from?: string | undefined
   readonly to?: string | undefined
   readonly roomId?: string | undefined
-  /** Matches the previous or the new owner. */
+  /** Matches the previous, last known, or new owner. */
   readonly account?: string | undefined
-  /** Matches the actor, the requesting credential, or the person that the credential acted for. */
+  /** Matches the actor of a reported change, the requesting credential, or the person that the credential acted for. */
   readonly by?: string | undefined
   /** Default: `desc`. */
   readonly order?: 'asc' | 'desc' | undefined
@@ -18,31 +18,60 @@ export interface IndexedOwnerChange extends OwnerChange {
   readonly roomId: string
   /** The last known name of the room in that broadcast. */
   readonly roomName: string | null
+  /** The previous owner in the trail, if no callback reported the change. Others may have owned the room in between. */
+  readonly lastKnownOwner?: string
 }
 
-/** The name is read with the page, so that renaming a room does not rewrite its owner changes. */
-const viewWithRoomName = `json_set(view, '$.roomName', json((
-  SELECT broadcasts.view -> 'roomName' FROM broadcasts WHERE broadcasts.room_id = owner_changes.room_id AND broadcasts.life = owner_changes.life
-))) AS view`
+const roomName = `(SELECT view -> 'roomName' FROM broadcasts WHERE room_id = owner_changes.room_id AND life = owner_changes.life)`
+
+/** The new owner in the previous change of the same broadcast, or else the broadcast's first owner. */
+const lastKnownOwner = `coalesce(
+  (SELECT iif(life = owner_changes.life, to_account, NULL) FROM owner_changes AS earlier
+   WHERE room_id = owner_changes.room_id AND (at, sequence) < (owner_changes.at, owner_changes.sequence)
+   ORDER BY at DESC, sequence DESC LIMIT 1),
+  (SELECT account FROM broadcasts CROSS JOIN ownerships USING (room_id)
+   WHERE room_id = owner_changes.room_id AND life = owner_changes.life
+     AND (since = '' OR since BETWEEN coalesce(broadcasts.view ->> 'startedAt', '') AND owner_changes.at)
+     AND ownerships.view ->> 'life' = life AND ownerships.view ->> 'link' = 'first')
+)`
+
+/** These fields are read with the page, so that a new room name or a late fact does not rewrite other rows. `json_patch` drops a null. */
+const view = `json_patch(
+  json_set(view, '$.roomName', json(${roomName})),
+  json_object('lastKnownOwner', iif(from_account IS NULL, ${lastKnownOwner}, NULL))
+) AS view`
 
 /** Builds the query for a page of owner changes. Each filter has an index in the order of the list. */
 export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequest, 'cursor'>): PagedQuery => {
   const { roomId, account, by, order } = filter
-  const query = { table: 'owner_changes', order: ['at', 'room_id', 'sequence'], descending: order !== 'asc', view: viewWithRoomName }
+  const query = { table: 'owner_changes', order: ['at', 'room_id', 'sequence'], descending: order !== 'asc', view }
   const inRange = periodConditions(filter, query.descending)
-  const hasAccount = optionalCondition(account, '? IN (from_account, to_account)')
-  const isMadeBy = optionalCondition(by, '? IN (actor, requested_by, on_behalf_of)')
+  const hasAccount = optionalCondition(account, `? IN (coalesce(from_account, ${lastKnownOwner}), to_account)`)
+  // The actor of an unreported change only discovered it.
+  const isMadeBy = optionalCondition(by, '? IN (iif(from_account IS NULL, NULL, actor), requested_by, on_behalf_of)')
   if (roomId !== undefined) {
     return { ...query, where: [['room_id = ?', roomId], ...inRange, ...hasAccount, ...isMadeBy] }
   }
   if (account !== undefined) {
-    return { ...query, oneOf: matchAnyColumn(['from_account', 'to_account'], account), where: [...inRange, ...isMadeBy] }
+    return {
+      ...query,
+      oneOf: [...matchAnyColumn(['from_account', 'to_account'], account), matchLastKnownOwner(account)],
+      where: [...inRange, ...isMadeBy],
+    }
   }
   if (by !== undefined) {
-    return { ...query, oneOf: matchAnyColumn(['actor', 'requested_by', 'on_behalf_of'], by), where: inRange }
+    return { ...query, oneOf: matchAnyColumn(['actor', 'requested_by', 'on_behalf_of'], by), where: [...inRange, ...isMadeBy] }
   }
   return { ...query, where: inRange }
 }
+
+/** Matches unreported changes. The test of the room is redundant, but saves computing the last known owner in most rooms. */
+const matchLastKnownOwner = (account: string): SqlCondition => [
+  `from_account IS NULL AND +room_id IN (SELECT room_id FROM named_owners WHERE account = ?) AND to_account != ? AND ${lastKnownOwner} = ?`,
+  account,
+  account,
+  account,
+]
 
 /** Returns one condition per column. Each excludes the rows of the earlier ones, so that no row is listed twice. */
 const matchAnyColumn = (columns: readonly string[], value: string): readonly SqlCondition[] =>

@@ -38,7 +38,7 @@ const explainedDestroy = (
 
 const listExpectedChanges = (state: RoomState) =>
   [...Map.groupBy(getOwnerTrailItems(state), ({ life }) => life).values()]
-    .flatMap((owners) => owners.slice(1))
+    .flatMap((owners) => owners.slice(1).map((item, index) => ({ ...item, lastKnownOwner: item.since ? undefined : owners[index]!.to })))
     .map((item) => ({
       ...item,
       roomId: 'r',
@@ -82,7 +82,10 @@ it('keeps the owner changes and the activity equal to a full fold while late fac
       const listActivity = (person: string) => readAllPages((cursor) => index.listActivity({ person, limit: 3, cursor }))
       expect(list({ order: 'asc' })).toEqual(changes)
       expect(list({ by: 'dashboard' })).toEqual(changes.filter(({ requestedBy }) => requestedBy).toReversed())
-      expect(list({ account: 'anna' })).toEqual(changes.filter(({ from, to }) => [from, to].includes('anna')).toReversed())
+      expect(list({ by: 'anna' })).toEqual(changes.filter(({ actor, since }) => since && actor.id === 'anna').toReversed())
+      expect(list({ account: 'anna' })).toEqual(
+        changes.filter(({ from, to, lastKnownOwner }) => [from, to, lastKnownOwner].includes('anna')).toReversed(),
+      )
       expect(listActivity('dashboard').map(({ eventId, status }) => [eventId, status])).toEqual(
         state.operations.map(({ requestEventId, status }) => [requestEventId, status]).toReversed(),
       )

@@ -63,6 +63,10 @@ describe('owner changes across rooms', () => {
     ['', ['ben', 'omar', 'jon', 'noah', '0042']],
     [`from=${at(2)}&to=${at(6)}`, ['noah', '0042']],
     ['from=2025-03-02&to=2025-03-03&zone=Asia/Jakarta', ['omar']],
+    ['account=0042', ['noah', '0042']],
+    ['account=0042&roomId=show', ['noah', '0042']],
+    ['by=unknown', []],
+    ['by=unknown&roomId=show', []],
     ['account=lena', ['omar']],
     ['account=0042&by=zq_mod', ['0042']],
     ['account=0042&by=maya', []],
@@ -79,7 +83,7 @@ describe('owner changes across rooms', () => {
       { to: 'ben', requestedBy: 'all', onBehalfOf: staff, reason: 'Ticket T-4711', imported: 'false' },
       { to: 'omar' },
       { to: 'jon', source: 'callback', imported: 'true' },
-      { to: 'noah', link: 'inferred', since: '', sinceAfter: at(2), sinceBy: at(4) },
+      { to: 'noah', link: 'inferred', since: '', sinceAfter: at(2), sinceBy: at(4), lastKnownOwner: '="0042"' },
       { to: '="0042"' },
     ])
   })
@@ -112,6 +116,14 @@ describe("one person's activity", () => {
     expect(await getCsv(`/v1/audit/activity?person=${staff}`)).toMatchObject(commands)
     expect((await get(`/v1/operations?onBehalfOf=${staff}`)).items).toHaveLength(2)
     expect((await get('/v1/audit/activity?person=all')).items.map(({ role }) => role)).toEqual(['requester', 'requester', 'requester'])
+  })
+
+  it('names the person, the key, and the new owner', async () => {
+    expect(await getCsv(`/v1/audit/activity?person=${staff}`)).toMatchObject([
+      { person: staff, requestedBy: 'all', onBehalfOf: staff, newOwner: '' },
+      { person: staff, requestedBy: 'all', onBehalfOf: staff, newOwner: 'ben' },
+    ])
+    expect((await get('/v1/audit/activity?person=zq_mod')).items).toMatchObject([{ newOwner: '0042' }])
   })
 
   it('lists what an account did at the vendor within a period', async () => {
@@ -171,6 +183,25 @@ describe('the evidence for an owner', () => {
       (await get(`/v1/audit/anomalies?kind=operator-new-to-room&routine=${routine}`)).items.map(({ actor }) => actor.id).toSorted()
     expect(await listActors(false)).toEqual(['zq_mod'])
     expect(await listActors(true)).toEqual(['all', 'jon', 'lena', 'noah', 'omar'])
+  })
+})
+
+describe('anomalies of a period', () => {
+  it.each(['', '&lateMs=5', '&lateMs=5&roomId=show'])('are split at a time by since and until, with "%s"', async (query) => {
+    const list = async (period: string) => (await get(`/v1/audit/anomalies?limit=500${query}${period}`)).items
+    const all = await list('')
+    const latest = all
+      .map(({ knownAt }) => knownAt)
+      .toSorted()
+      .at(-1)
+    const earlier = await list(`&until=${latest}`)
+    expect(earlier).toEqual(all.filter(({ knownAt }) => knownAt < latest))
+    expect(await list(`&since=${latest}`)).toHaveLength(all.length - earlier.length)
+  })
+
+  it('counts only the period, and rejects a reversed one', async () => {
+    expect((await get(`/v1/audit/anomalies?until=${at(1)}`)).total).toEqual({})
+    expect((await world.api('get', `/v1/audit/anomalies?since=${at(2)}&until=${at(1)}`).expect(400)).body.errors).toHaveProperty('until')
   })
 })
 

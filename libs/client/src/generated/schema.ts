@@ -2057,6 +2057,10 @@ export interface components {
        */
       status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
       reason?: string
+      /** @description The credential that sent the command. */
+      requestedBy?: components['schemas']['Requester']
+      /** @description The account that an owner change made the owner, or that a request asked for. */
+      newOwner?: string
       /** @description Present if the event came from an imported file. */
       imported?: boolean
     }
@@ -2382,6 +2386,8 @@ export interface components {
       imported?: boolean
       sinceWithin?: components['schemas']['Within']
       requestedBy?: components['schemas']['Requester']
+      /** @description The previous owner in the trail, if no callback reported the change. Others may have owned the room in between. */
+      lastKnownOwner?: string
       reason?: string
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
@@ -8753,7 +8759,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
         /** @description Only changes in this room. */
         roomId?: string
-        /** @description Only changes from or to this account. */
+        /** @description Only changes whose `from`, `to`, or `lastKnownOwner` is this account. */
         account?: string
         /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
         by?: string
@@ -8850,7 +8856,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
         /** @description Only changes in this room. */
         roomId?: string
-        /** @description Only changes from or to this account. */
+        /** @description Only changes whose `from`, `to`, or `lastKnownOwner` is this account. */
         account?: string
         /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
         by?: string
@@ -8978,7 +8984,8 @@ export interface operations {
            *           "role": "actor",
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "status": "confirmed",
-           *           "reason": "Handed over for the evening"
+           *           "reason": "Handed over for the evening",
+           *           "newOwner": "bob"
            *         }
            *       ],
            *       "nextCursor": null
@@ -9368,6 +9375,8 @@ export interface operations {
         reviewed?: boolean
         /** @description Return only anomalies whose `knownAt` is at or after this time. Unix milliseconds are also accepted. */
         since?: string
+        /** @description Return only anomalies whose `knownAt` is before this time. Unix milliseconds are also accepted. */
+        until?: string
         /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number
         /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if the operator owned the room at that time, or sent a command through this service. Default: both. */

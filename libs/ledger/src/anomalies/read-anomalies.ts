@@ -44,11 +44,12 @@ const decodeScanCursor = (cursor: string): ScanPosition | undefined => {
   return occurredAt === undefined ? { roomId } : { roomId, key: [occurredAt, legacyAnomalyKinds[kind!] ?? kind!, eventId!] }
 }
 
-const matchesFilter = (anomaly: Anomaly, { kinds, reviewed, routine, since = '' }: AnomalyFilter): boolean =>
+const matchesFilter = (anomaly: Anomaly, { kinds, reviewed, routine, since = '', until }: AnomalyFilter): boolean =>
   (!kinds || kinds.includes(anomaly.kind)) &&
   (reviewed === undefined || reviewed === (anomaly.reviews !== undefined)) &&
   (routine === undefined || routine === 'routine' in anomaly) &&
-  anomaly.knownAt >= since
+  anomaly.knownAt >= since &&
+  (until === undefined || anomaly.knownAt < until)
 
 /**
  * Scans rooms in ID order, and each room's anomalies in time order. The work per page is limited, so a page can be short or empty and

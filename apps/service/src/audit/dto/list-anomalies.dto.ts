@@ -26,6 +26,9 @@ class AnomalyFilterDto {
   @OptionalTime('Return only anomalies whose `knownAt` is at or after this time.')
   since?: string
 
+  @OptionalTime('Return only anomalies whose `knownAt` is before this time.')
+  until?: string
+
   @QueryInteger(0, maxLateMs, 'A callback is late if it arrives more than this many milliseconds after the change. Default: 60000.')
   lateMs?: number
 }

@@ -10,7 +10,7 @@ export class ListOwnerChangesDto extends IntersectionType(PageDto, CountDto, Per
   @OptionalRoomId('Only changes in this room.')
   roomId?: string
 
-  @OptionalString(Infinity, 'Only changes from or to this account.')
+  @OptionalString(Infinity, 'Only changes whose `from`, `to`, or `lastKnownOwner` is this account.')
   account?: string
 
   @OptionalString(

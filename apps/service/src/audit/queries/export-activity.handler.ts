@@ -9,7 +9,7 @@ import { readAllPages } from '../../common/streaming/read-all-pages.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListActivityDto } from '../dto/list-activity.dto.js'
 
-const columns: CsvColumns<ActivityItem> = {
+const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   at: ({ at }) => at,
   roomId: ({ roomId }) => roomId,
   type: ({ type }) => type,
@@ -19,7 +19,11 @@ const columns: CsvColumns<ActivityItem> = {
   status: ({ status }) => status,
   reason: ({ reason }) => reason,
   imported: ({ imported }) => imported ?? false,
-}
+  person: () => person,
+  newOwner: ({ newOwner }) => newOwner,
+  requestedBy: ({ requestedBy }) => requestedBy?.id,
+  onBehalfOf: ({ requestedBy }) => requestedBy?.onBehalfOf,
+})
 
 /** Returns the lines of a CSV file with all matching actions. */
 export class ExportActivityQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
@@ -35,6 +39,6 @@ export class ExportActivityHandler implements IQueryHandler<ExportActivityQuery>
   async execute({ options }: ExportActivityQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const { bom, ids, cursor, count: _count, limit: _limit, ...filter } = options
     const rows = validateTimeRange(filter) ?? readAllPages((page) => this.roomIndex.listActivity({ ...filter, ...page }), { cursor })
-    return isRefusal(rows) ? rows : writeCsvTable(columns, rows, { bom, ids })
+    return isRefusal(rows) ? rows : writeCsvTable(buildColumns(filter.person), rows, { bom, ids })
   }
 }

@@ -36,6 +36,7 @@ const columns: CsvColumns<IndexedOwnerChange> = {
   late: ({ late }) => late,
   recordedAt: ({ recordedAt }) => recordedAt,
   eventId: ({ eventId }) => eventId,
+  lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
 }
 
 /** Returns the lines of a CSV file with all matching owner changes. */
