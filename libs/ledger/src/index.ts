@@ -58,4 +58,12 @@ export { isRefusal, type Refusal } from './refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { callbackStreams, projectionStreamPrefixes, erasuresStream, merkleTreeStreams, signOutStreamPrefix } from './streams.js'
+export { erasureJournalStream } from './erasure/erasure-journal.js'
+export {
+  accessLogStream,
+  callbackStreams,
+  projectionStreamPrefixes,
+  erasuresStream,
+  merkleTreeStreams,
+  signOutStreamPrefix,
+} from './streams.js'

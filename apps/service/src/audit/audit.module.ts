@@ -40,6 +40,7 @@ import { ProveConsistencyHandler } from './queries/prove-consistency.handler.js'
 import { ProveInclusionHandler } from './queries/prove-inclusion.handler.js'
 import { RecordedEventsController } from './recorded-events.controller.js'
 import { RestoresController } from './restores.controller.js'
+import { RewriteWatcher } from './rewrite-watcher.service.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 import { VerifierController } from './verifier.controller.js'
 
@@ -69,6 +70,7 @@ import { VerifierController } from './verifier.controller.js'
     AuditMetrics,
     CheckpointsService,
     EventLookupService,
+    RewriteWatcher,
 
     AcknowledgeRestoreHandler,
     ReviewAnomaliesHandler,

@@ -2,15 +2,15 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
-import { ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type AccountErasureService, type RoomLedger } from '#ledger'
+import { accessLogStream, ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import { bisectStream, withForeignEvents, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { ERASURES } from '../../erasure/tokens.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
+import { RewriteWatcher } from '../rewrite-watcher.service.js'
 import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
 
 /** An export that has been validated and is ready to stream. Its first line has already been generated. */
@@ -28,7 +28,6 @@ export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult>
   }
 }
 
-const maxErasureWaitMs = 10_000
 const afterNotInExport = invalidFieldError('after', 'is not the ID of an event in this export')
 
 @QueryHandler(ExportEventsQuery)
@@ -38,7 +37,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
-    @Inject(ERASURES) private readonly erasures: AccountErasureService,
+    private readonly rewriteWatcher: RewriteWatcher,
     private readonly checkpoints: CheckpointsService,
     private readonly erasurePlanner: ErasurePlanner,
   ) {}
@@ -49,8 +48,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (refusal) {
       return refusal
     }
-    // An erased event without its record would look as if it had been tampered with.
-    if (!(await this.erasures.waitForRecords(maxErasureWaitMs))) {
+    const watch = await this.rewriteWatcher.watch(roomId)
+    if (!watch) {
       return { refused: 'rewrite-running' }
     }
     const restores = await readRestores(this.store)
@@ -72,6 +71,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (requestedSize !== undefined && restores.some(({ eventId }) => !this.isInTree(eventId, size))) {
       return invalidFieldError('size', 'is from before the last restore. Omit it to export at a new checkpoint')
     }
+    const firstRequest = requestedSize === undefined ? undefined : await this.findFirstRequestAfter(size)
+    if (after !== undefined && firstRequest && firstRequest.position < watch.lastJobPosition) {
+      return invalidFieldError('size', 'is from before the last retention run, so the export cannot be resumed')
+    }
     if (after !== undefined && !this.isInTree(after, size)) {
       return afterNotInExport
     }
@@ -88,6 +91,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
       notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),
       missingEvents: this.checkpoints.listMissingEvents(),
+      isOvertaken: watch.isOvertaken,
     }
     const signer = { name: origin, privateKey: this.signingKey.privateKey }
     const allLines =
@@ -153,17 +157,24 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /** Describes the gaps in a room's owner trail. It ignores events after the checkpoint, so that exports are reproducible. */
   private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
-    const lastRevision = await this.findLastRevisionInTree(roomId, treeSize)
+    const lastRevision = await this.findLastRevisionInTree(toRoomStreamName(roomId), treeSize)
     return this.ledger.queryTimeline(roomId, async (timeline) => {
       const { segments } = await getTimelineAtRevision(timeline, lastRevision)
       return segments.flatMap(({ ownerCaveats }) => ownerCaveats.map(({ note }) => note))
     })
   }
 
-  /** Returns the revision of the room's last event that the checkpoint covers, or -1 if there is none. */
-  private async findLastRevisionInTree(roomId: string, treeSize: number): Promise<number> {
+  /** An export is logged right after its checkpoint is signed, so this access log entry shows when an interrupted export began. */
+  private async findFirstRequestAfter(treeSize: number): Promise<RecordedEvent | undefined> {
+    const from = (await this.findLastRevisionInTree(accessLogStream, treeSize)) + 1
+    const [request] = await Array.fromAsync(this.store.readStream(accessLogStream, { from, limit: 1 }))
+    return request
+  }
+
+  /** Returns the revision of the stream's last event that the checkpoint covers, or -1 if there is none. */
+  private async findLastRevisionInTree(stream: string, treeSize: number): Promise<number> {
     const isCovered = ({ position }: RecordedEvent): boolean => (this.auditLog.indexAt(position) ?? Infinity) < treeSize
-    return (await bisectStream(this.store, toRoomStreamName(roomId), isCovered)) - 1
+    return (await bisectStream(this.store, stream, isCovered)) - 1
   }
 }
 

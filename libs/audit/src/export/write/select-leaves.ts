@@ -48,13 +48,15 @@ export interface ExportRequest {
    * The events that are missing from the store but may still be in the Merkle tree. This field is set only until the loss is acknowledged.
    */
   readonly missingEvents?: readonly MissingEventRange[] | undefined
+  /** Returns true if events were rewritten during the export. Such events may have left the filter or their stream without a trace. */
+  readonly isOvertaken?: () => Promise<boolean>
 }
 
 /**
  * The fields of an export request that determine which events are included. `checkpoint.note` is omitted while checkpoint signing is
  * suspended.
  */
-export interface EventSelection extends Pick<ExportRequest, 'filter' | 'subjectEventIds' | 'notes' | 'missingEvents'> {
+export interface EventSelection extends Pick<ExportRequest, 'filter' | 'subjectEventIds' | 'notes' | 'missingEvents' | 'isOvertaken'> {
   readonly checkpoint: { readonly size: number; readonly note?: string }
 }
 
@@ -208,6 +210,9 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
     if (scanned % eventsPerYield === 0) {
       await yieldToEventLoop()
     }
+  }
+  if (await selection.isOvertaken?.()) {
+    throw new ErasedAfterCheckpointError()
   }
   if (selector.countErasures() > 0) {
     for await (const event of readAfter(last)) {
