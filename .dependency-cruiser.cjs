@@ -43,7 +43,7 @@ module.exports = {
     only('index', ['room', 'store']),
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats', 'outbound']),
-    only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/open/'),
+    only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/(open|checklist)/'),
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),
     {
@@ -56,7 +56,7 @@ module.exports = {
       name: 'ledger-imports-only-types-of-read-models',
       comment: 'The service passes in the room index and the projections.',
       severity: 'error',
-      from: { path: lib('ledger'), pathNot: '/open/' },
+      from: { path: lib('ledger'), pathNot: '/(open|checklist)/' },
       to: { path: '^libs/(index|store/src/projections)/', dependencyTypesNot: ['type-only'] },
     },
     {

@@ -19,6 +19,23 @@ tests:
               summary: a is not responding. The vendor may not retry the callbacks that it misses
               runbook: docs/how-to/go-to-production.md
 
+  - name: alerts once per instance while disk space is low
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_disk_free_bytes{instance="a", disk="data"}', values: '2000000000x10 900000000x10' }
+      - { series: 'room_ledger_disk_free_bytes{instance="a", disk="store"}', values: '2000000000x10 900000000x10' }
+      - { series: 'room_ledger_disk_needed_bytes{instance="a", disk="data"}', values: '1000000000x21' }
+      - { series: 'room_ledger_disk_needed_bytes{instance="a", disk="store"}', values: '1000000000x21' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: RoomLedgerDiskSpaceLow }
+      - eval_time: 20m
+        alertname: RoomLedgerDiskSpaceLow
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: a has only 900MB of free disk space. Callbacks are missed once the disk is full
+              runbook: docs/reference/limits.md
+
   - name: given changes that no callback reported, then that is an alert while they are counted, once for all instances
     interval: 1m
     input_series:

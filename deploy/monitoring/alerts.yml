@@ -11,6 +11,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is not responding. The vendor may not retry the callbacks that it misses'
           runbook: docs/how-to/go-to-production.md
+      - alert: RoomLedgerDiskSpaceLow
+        expr: min without (disk) (room_ledger_disk_free_bytes < room_ledger_disk_needed_bytes)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has only {{ $value | humanize }}B of free disk space. Callbacks are missed once the disk is full'
+          runbook: docs/reference/limits.md
 
       # Callbacks
       - alert: RoomLedgerCallbacksNotWritten

@@ -50,14 +50,15 @@ const createValidEnv = async () => ({
 describe('room-ledger doctor', () => {
   it('passes in sandbox mode without any settings, and creates no files', async () => {
     const { code, lines, conclusion } = await run()
-    expect([code, conclusion]).toEqual([0, 'Nothing to fix.\n'])
-    expect(lines.map((line) => line.slice(0, 18).trim())).toEqual([
+    expect([code, conclusion]).toEqual([0, expect.stringMatching(/^The service can run, with \d+ steps remaining/)])
+    expect(lines.filter((line) => !line.startsWith('note  production')).map((line) => line.slice(0, 18).trim())).toEqual([
       'ok    settings',
       'ok    data dir',
       'ok    API keys',
       'ok    audit key',
       'skip  sink',
       'ok    store',
+      'ok    disk space',
       'skip  vendor',
     ])
     expect(readdirSync(directory)).toEqual([])
@@ -76,7 +77,7 @@ describe('room-ledger doctor', () => {
     expect([code, stderr]).toEqual([0, ''])
     const [notes, checkLines] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))
     expect(checkLines!.map((line) => line.slice(0, 18).trim())).toEqual(
-      ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'store', 'callbacks', 'vendor', 'clock', 'connection'].map(
+      ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'store', 'disk space', 'callbacks', 'vendor', 'clock', 'connection'].map(
         (topic) => `${topic === 'sink' ? 'skip' : 'ok  '}  ${topic}`,
       ),
     )

@@ -3,9 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { readSettings, withEnvFile } from '#platform/settings'
+import { buildProductionChecklist, readSettings, withEnvFile } from '#platform/settings'
 import { readCodeBlock } from '../../../test/support/documented-programs.js'
-import { checkProductionReadiness } from '../src/doctor/doctor.js'
 
 /** Loads the settings from the examples on these pages as one `.env` file, with the placeholders filled in. */
 const loadDocumentedSettings = async (...pages: readonly (readonly [page: string, text: string])[]) => {
@@ -20,7 +19,7 @@ const loadDocumentedSettings = async (...pages: readonly (readonly [page: string
 it("finds no errors and only two recommendations when checking the production guide's example settings", async () => {
   const { settings, problems } = await loadDocumentedSettings(['go-to-production', 'LEDGER_ORIGIN='])
   expect(problems).toEqual([])
-  expect(checkProductionReadiness(settings).map(({ message }) => message.split(' ')[0])).toEqual([
+  expect(buildProductionChecklist(settings).flatMap(({ detail }) => detail?.split(' ')[0] ?? [])).toEqual([
     'AUDIT_SIGNING_KEY_FILE:',
     'LIVE_CALLBACK_ALLOWED_IPS',
   ])

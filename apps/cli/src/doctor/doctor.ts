@@ -1,4 +1,5 @@
-import { isVariableSet, isVendorConfigured, buildProductionChecklist, SettingsError, type Settings } from '#platform/settings'
+import { runChecklist } from '#ledger/checklist'
+import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, type Settings } from '#platform/settings'
 import { formatCount, print } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
 import { loadServeSettings, readEnv, readEnvWarnings } from '../settings.js'
@@ -19,20 +20,39 @@ import {
   createSkippedFinding,
 } from './finding.js'
 
-/** Lists recommendations for production. They are notes rather than errors, because each may be a deliberate choice. */
-export const checkProductionReadiness = (settings: Settings): readonly DoctorFinding[] =>
-  buildProductionChecklist(settings).flatMap(({ detail }) => (detail === undefined ? [] : [createNoteFinding('production', detail)]))
+const openStepTopic = 'production'
+
+/** A recommendation is a note rather than an error, because leaving it open may be a deliberate choice. */
+const toChecklistFindings = ({ id, ok, isUrgent, detail }: ChecklistItem): readonly DoctorFinding[] => {
+  const topic = id.replaceAll('-', ' ')
+  if (ok) {
+    return detail === undefined ? [] : [createOkFinding(topic, detail)]
+  }
+  return [isUrgent ? createErrorFinding(topic, detail ?? id) : createNoteFinding(openStepTopic, detail ?? id)]
+}
+
+const formatConclusion = (problemCount: number, openStepCount: number): string => {
+  if (problemCount > 0) {
+    return `${formatCount(problemCount, 'problem')} to fix. See docs/reference/settings.md`
+  }
+  return openStepCount === 0
+    ? 'Nothing to fix.'
+    : `The service can run, with ${formatCount(openStepCount, 'step')} remaining on the production checklist. See docs/how-to/go-to-production.md`
+}
 
 /**
- * Runs `room-ledger doctor`, which prints one line per finding. Returns exit code 0 if there is nothing to fix, and 1 otherwise.
+ * Runs `room-ledger doctor`, which prints one line per finding. Returns exit code 1 if it finds a problem, and 0 otherwise.
  * @param options.callback also send a test callback, either to this URL or, if true, to the configured URL
  */
 export const runDoctor = async ({ callback }: { readonly callback?: string | true }): Promise<number> => {
   const testTarget = typeof callback === 'string' ? parseUrlOption(['--callback', callback]) : callback
   let problemCount = 0
+  let openStepCount = 0
   const report = (finding: DoctorFinding): void => {
     if (finding.verdict === 'fix') {
       problemCount += 1
+    } else if (finding.verdict === 'note' && finding.topic === openStepTopic) {
+      openStepCount += 1
     }
     print(formatFinding(finding))
   }
@@ -50,7 +70,7 @@ export const runDoctor = async ({ callback }: { readonly callback?: string | tru
       report(createErrorFinding('doctor', `cannot continue: ${(error as Error).message}`))
     }
   }
-  print(problemCount === 0 ? '\nNothing to fix.\n' : `\n${formatCount(problemCount, 'problem')} to fix. See docs/reference/settings.md\n`)
+  print(`\n${formatConclusion(problemCount, openStepCount)}\n`)
   return problemCount === 0 ? 0 : 1
 }
 
@@ -74,6 +94,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* await checkEventStore(settings)
   yield* await checkReadModels(settings)
   yield* await checkRetention(settings)
+  yield* (await runChecklist(settings)).flatMap(toChecklistFindings)
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
     if (testTarget !== undefined) {
@@ -88,9 +109,6 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield await checkVendor(settings)
   yield await checkClock(settings)
   yield* checkConnection(settings, testTarget)
-  if (!settings.sandbox) {
-    yield* checkProductionReadiness(settings)
-  }
 }
 
 const checkCallbackAuthentication = ({ live: { callbackTokens, callbackPathSecret } }: Settings): DoctorFinding => {

@@ -56,7 +56,8 @@ const maxNormalLag = 1_000
 
 /** Returns the service's current problems, most severe first. */
 const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[] => {
-  const texts = useUiStrings().health.problems
+  const { health, production } = useUiStrings()
+  const texts = health.problems
   const formatShortTime = useShortTimeFormat()
   const { store, projections, directory, tree, vendor, drift, checkpoint, sink, consumers, deliveries, forwards, callbacks } = status
   const candidates: readonly (HealthProblem | false)[] = [
@@ -65,6 +66,9 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
       ({ name, status, stateReason }) => status !== 'Running' && { text: texts.stopped(name, stateReason ?? status), isFatal: true },
     ),
     !(vendor.reachable && vendor.breaker === 'closed') && { text: texts.vendor(vendor.lastFailure?.cause) },
+    ...status.checklist
+      .filter(({ ok, isUrgent }) => !ok && isUrgent)
+      .map(({ id }) => ({ text: texts.urgentStep(production.checks[id] ?? id), to: '/health/production' as const })),
     drift === 'held' && { text: texts.drift },
     callbacks.unreportedChanges.isOutage && { text: texts.callbacks, to: '/callbacks' },
     ...deliveries.notTaken.map(({ name, since: at }) => ({
@@ -237,9 +241,13 @@ export const ProductionChecklistPage = () => {
             <ul className="items checklist">
               {checklist
                 .toSorted((a, b) => Number(a.ok) - Number(b.ok))
-                .map(({ id, ok, detail }) => (
+                .map(({ id, ok, isUrgent, detail }) => (
                   <li key={id}>
-                    <Badge tone={ok ? 'good' : 'warn'}>{ok ? texts.done : texts.todo}</Badge>
+                    {ok ? (
+                      <Badge tone="good">{texts.done}</Badge>
+                    ) : (
+                      <Badge tone={isUrgent ? 'bad' : 'warn'}>{isUrgent ? texts.urgent : texts.todo}</Badge>
+                    )}
                     <p>
                       <strong>{texts.checks[id] ?? id}</strong>
                       {!ok && <span className="line quiet">{texts.details[id] ?? detail}</span>}

@@ -17,6 +17,7 @@ export const healthTexts = {
         `服务商没有响应${cause ? `（${cause}）` : ''}`,
       ],
       drift: ['the vendor cannot find some rooms, and you need to review them', '有房间消失，需要您决定'],
+      urgentStep: (title: string) => [`this needs attention: ${title}`, `有一项需要处理：${title}`],
       callbacks: ['callbacks are missing', '缺少回调'],
       webhook: (name: string, since: string | null) => [
         since ? `webhook ${name} has been failing since ${since}` : `webhook ${name} is failing`,
@@ -106,6 +107,7 @@ export const healthTexts = {
     ],
     done: ['Done', '完成'],
     todo: ['To do', '待办'],
+    urgent: ['Fix now', '立即处理'],
     manual: ['Check', '自查'],
     manualTitle: ['Check these yourself', '请自行确认'],
     manualDetail: ['The service cannot tell whether these steps are done.', '服务无法判断这些步骤是否已完成。'],
@@ -126,6 +128,7 @@ export const healthTexts = {
       },
     },
     checks: {
+      'disk-space': ['Keep enough disk space free', '保留足够的磁盘空间'],
       'real-vendor': ['Connect to the real vendor', '连接真实的服务商'],
       'api-keys': ['Give each client its own API key', '为每个客户端分配单独的 API 密钥'],
       'ledger-origin': ['Give the ledger a unique name', '为账本设置唯一的名称'],
@@ -143,6 +146,7 @@ export const healthTexts = {
     } as Readonly<Record<string, readonly string[]>>,
     /** The descriptions of the checklist items. Only the Chinese text is needed here, because the service provides the English text. */
     details: {
+      'disk-space': [undefined, '数据所在磁盘的可用空间不足：已擦除的数据可能无法从磁盘清除，磁盘写满后回调会丢失。请释放空间或扩容。'],
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
       'api-keys': [undefined, '正在使用试用密钥：请在 API_KEYS_FILE 中为每个客户端设置自己的密钥。'],
       'ledger-origin': [

@@ -3,8 +3,9 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
 import type { RetentionService, Reconciler } from '#ledger'
+import { runChecklist } from '#ledger/checklist'
 import type { LiveEngineClient } from '#live-engine'
-import { withTimeout, buildProductionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
+import { withTimeout, type HealthCheck, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
@@ -33,7 +34,6 @@ export class StatusService {
   /** Returns the status. Concurrent requests share the same result. */
   readonly get = singleFlight(() => this.load())
   private readonly startedAt = new Date().toISOString()
-  private readonly checklist: readonly ChecklistItem[]
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -51,9 +51,7 @@ export class StatusService {
     private readonly deliveryStatus: DeliveryStatusService,
     private readonly callbackMonitor: CallbackMonitor,
     private readonly missingCallbacks: MissingCallbacksService,
-  ) {
-    this.checklist = buildProductionChecklist(settings)
-  }
+  ) {}
 
   async load() {
     const [head, store, projections, vendor, drift, consumers, deliveries, forwards] = await Promise.all([
@@ -98,7 +96,7 @@ export class StatusService {
       retention: this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
       /** The production-readiness checks and their results. */
-      checklist: this.checklist,
+      checklist: await runChecklist(this.settings),
     }
   }
 

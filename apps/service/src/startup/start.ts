@@ -51,7 +51,9 @@ export const startWithSettings = async (settings: Settings, options: StartOption
 
   const context = { settings, logger, apiKeys }
   const url = await (options.inboxOnly ? startInboxOnly(context, cleanup) : startLedger(context, cleanup, options))
+  const { DiskMonitor } = await import('../health/disk-monitor.js')
   // Log the warnings last, so that they do not distract from a startup error.
+  cleanup.use(new DiskMonitor(settings, logger)).start()
   for (const { message, ...fields } of permissionWarnings) {
     logger.warn(fields, message)
   }

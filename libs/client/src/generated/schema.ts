@@ -1847,6 +1847,8 @@ export interface components {
       /** @description A stable name, such as `callbacks-signed`. */
       id: string
       ok: boolean
+      /** @description True if a failed item is a problem to fix now. Other failed items are recommendations, which an operator may decide against. */
+      isUrgent?: boolean
       /** @description Why the item matters, or how to fix it. */
       detail?: string
     }

@@ -5,12 +5,14 @@ export interface ChecklistItem {
   /** A stable name, such as `callbacks-signed`. */
   readonly id: string
   readonly ok: boolean
+  /** True if a failed item is a problem to fix now. Other failed items are recommendations, which an operator may decide against. */
+  readonly isUrgent?: boolean
   /** Why the item matters, or how to fix it. */
   readonly detail?: string
 }
 
-/** The result of one check. Its detail is shown only if the check fails, unless `alwaysIncludeDetail` is set. */
-type Check = readonly [ok: boolean, detail: string, alwaysIncludeDetail?: true]
+/** The result of one check. Its detail is shown only if the check fails. */
+type Check = readonly [ok: boolean, detail: string]
 
 /** An IP address reserved for documentation (RFC 5737). An allowlist that contains it is assumed to be a catch-all, such as 0.0.0.0/0. */
 const documentationAddress = '203.0.113.1'
@@ -60,7 +62,6 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     'signing-key-apart': [
       !isInside(dataDir, audit.signingKeyFile),
       `AUDIT_SIGNING_KEY_FILE: keep a copy of ${audit.signingKeyFile} in a safe place. Without it, this ledger cannot sign new checkpoints. To complete this step, move the key out of DATA_DIR and set this variable to its new path`,
-      true,
     ],
     'reason-required': [
       requireReason,
@@ -95,5 +96,5 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
   }
   return Object.entries(checks)
     .filter(([id]) => appliesById[id] ?? true)
-    .map(([id, [ok, detail, alwaysIncludeDetail]]) => (ok && !alwaysIncludeDetail ? { id, ok } : { id, ok, detail }))
+    .map(([id, [ok, detail]]) => (ok ? { id, ok } : { id, ok, detail }))
 }

@@ -1,0 +1,2 @@
+export { runChecklist } from './run-checklist.js'
+export { checkDiskSpace, measureDisks } from './disk-space.js'
