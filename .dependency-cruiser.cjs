@@ -13,6 +13,14 @@ const only = (name, allowed, exceptFor = '^$') => ({
   },
 })
 
+/** A directory of `libs/ledger` must not import the directories that build on it. */
+const below = (name, higher) => ({
+  name: `${name}-imports-no-higher-layer`,
+  severity: 'error',
+  from: { path: `${lib('ledger')}${name}/` },
+  to: { path: `${lib('ledger')}(${[...higher, 'callbacks', 'inbox', 'reconciliation'].join('|')})/` },
+})
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
@@ -44,6 +52,11 @@ module.exports = {
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats', 'outbound']),
     only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/(open|checklist)/'),
+    below('stored-events', ['legal-holds', 'rewrite', 'erasure', 'retention']),
+    below('legal-holds', ['rewrite', 'erasure', 'retention']),
+    below('rewrite', ['erasure', 'retention']),
+    below('erasure', ['retention']),
+    below('retention', ['erasure']),
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),
     {

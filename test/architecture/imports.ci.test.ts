@@ -32,6 +32,7 @@ const plantedViolations = [
   ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
   ['index-imports-only-room-store', 'libs/index/src/planted.ts', '#audit'],
+  ['rewrite-imports-no-higher-layer', 'libs/ledger/src/rewrite/planted.ts', '../erasure/eraser.js'],
   ['libs-do-not-import-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],
   ['sandbox-imports-only-the-wire-format', 'apps/sandbox/src/planted.ts', '#room'],
   ['common-imports-no-other-service-directory', 'apps/service/src/common/planted.ts', '../rooms/tokens.js'],

@@ -21,10 +21,11 @@ export { createCallbackImporter, type CallbackImporter, type ImportResult } from
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
-export { mentionPolicies, type Mention, type MentionPolicy } from './erasure/eraser.js'
-export { getParameterKind } from './erasure/rules/event-fields.js'
+export type { Mention } from './erasure/eraser.js'
+export { mentionPolicies, type MentionCounts, type MentionPolicy } from './rewrite/journal-entries.js'
+export { getParameterKind } from './stored-events/event-fields.js'
 export { containsAccount } from './erasure/rules/replace-word.js'
-export { describeUnerasedData, ErasurePlanner, type MentionCounts } from './erasure/erasure-plan.js'
+export { describeUnerasedData, ErasurePlanner } from './erasure/erasure-plan.js'
 export {
   createAccountErasureService,
   type ErasurePreview,
@@ -34,12 +35,12 @@ export {
   type AccountErasureService,
   type RecordedErasure,
 } from './erasure/erasures.js'
-export { getRetentionCutoff } from './erasure/expired-data.js'
-export { createLocalTaskRunner, type LogTaskRunner } from './erasure/log-tasks.js'
-export { previewRetention, type RetentionPreview } from './erasure/retention-preview.js'
+export { getRetentionCutoff } from './retention/expired-data.js'
+export { createLocalTaskRunner, type LogTaskRunner } from './log-tasks.js'
+export { previewRetention, type RetentionPreview } from './retention/retention-preview.js'
 export { readLegalHolds, type LegalHold } from './legal-holds/hold-records.js'
 export { LegalHoldService } from './legal-holds/legal-holds.js'
-export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
+export { createRetentionService, type RetentionService, type RetentionStatus } from './retention/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'
 export type { SeatCheck, SeatCheckOutcome } from './reconciliation/seat-check.js'
@@ -58,7 +59,7 @@ export { isRefusal, type Refusal } from './refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { erasureJournalStream } from './erasure/erasure-journal.js'
+export { erasureJournalStream } from './rewrite/erasure-journal.js'
 export {
   accessLogStream,
   callbackStreams,

@@ -2,7 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getSaltPrefix, encryptCursor, type JsonObject, type RecordedEvent } from '#store'
 import { toMerkleLeaf } from '#audit'
-import { createEraser, type Mention, type MentionPolicy } from '../src/erasure/eraser.js'
+import { createEraser, type Mention } from '../src/erasure/eraser.js'
+import type { MentionPolicy } from '../src/rewrite/journal-entries.js'
 
 const erasure = { erasureId: 'e1', account: 'ann', alias: 'erased:7', mentions: 'replace' } as const
 const salt = Buffer.alloc(32, 7).toString('base64')

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { markForeignEvents } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createApiClientEventMetadata } from '../src/envelope.js'
-import { readExpiredCallbacks } from '../src/erasure/expired-data.js'
+import { readExpiredCallbacks } from '../src/retention/expired-data.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 
 it("expires the seat events of a room whose stream contains only another program's events", async () => {

@@ -10,7 +10,7 @@ import {
 } from '../../../test/support/erasure-fixture.js'
 import { withWriteFault } from '../../../test/support/faulty-store.js'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
-import { eventsPerPage } from '../src/erasure/stream-pages.js'
+import { eventsPerPage } from '../src/stored-events/stream-pages.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 import { appendDrafts, createInstance, recordLongLife, request, type EventDraft } from '../../../test/support/rewrite-fixture.js'
 

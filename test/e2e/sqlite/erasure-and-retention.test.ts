@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { fastifyOptions } from '#platform'
-import { RewriteJob } from '../../../libs/ledger/src/erasure/rewrite-job.js'
+import { RewriteJob } from '../../../libs/ledger/src/rewrite/rewrite-job.js'
 import { callProgram } from '../../support/call-program.js'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import {

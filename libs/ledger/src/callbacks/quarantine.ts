@@ -5,10 +5,10 @@ import type { CallbackEvidence } from '#room'
 import type { AuditLog } from '#audit'
 import { deriveId, createApiClientEventMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
+import type { BeforeHookResponse } from '../stored-events/stored-callback.js'
 import { quarantinePrefix } from '../streams.js'
 import type { CallbackReceipt } from './receipt.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
-import type { BeforeHookResponse } from './raw-callback.js'
 
 export interface QuarantinedCallback {
   readonly eventId: string

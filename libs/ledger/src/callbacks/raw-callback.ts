@@ -1,10 +1,8 @@
 import type { EventToAppend, JsonObject } from '#store'
 import { cloudRecordingCallbackType, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
+import type { BeforeHookResponse } from '../stored-events/stored-callback.js'
 import { keptCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
-
-/** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
-export type BeforeHookResponse = { readonly status: number; readonly body: string }
 
 /** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {

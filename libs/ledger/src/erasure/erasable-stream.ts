@@ -4,9 +4,9 @@ import { accessLogStream } from '../streams.js'
 import type { Eraser } from './eraser.js'
 import type { AccountScan } from './find-account.js'
 import { foldRoomWithoutBlocking } from './fold-without-blocking.js'
-import { isAccountOrItsBot } from './rules/named-accounts.js'
+import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
 import { renameStream } from './rules/room-references.js'
-import { isForeignStream, readStoredEvents, toPages, type EventPage } from './stream-pages.js'
+import { isForeignStream, readStoredEvents, toPages, type EventPage } from '../stored-events/stream-pages.js'
 
 /** A reason why an erasure would be rejected with status 409. */
 export interface ErasureBlocker {

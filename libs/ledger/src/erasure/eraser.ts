@@ -3,21 +3,19 @@ import { mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
+import type { MentionPolicy } from '../rewrite/journal-entries.js'
 import { keptCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
-import { createErasureMetadata } from './erasure-recorder.js'
-import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
-import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
+import { createErasureMetadata } from '../rewrite/erasure-recorder.js'
+import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from '../stored-events/callback-body.js'
+import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from '../stored-events/event-fields.js'
 import { assignNewIds } from './rules/event-ids.js'
 import { clearForeignEvent, listStringsInForeignEvent } from './rules/foreign-event.js'
-import { isAccountOrItsBot, toBotAccount } from './rules/named-accounts.js'
+import { isAccountOrItsBot, toBotAccount } from '../stored-events/named-accounts.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
 import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
-import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
-import { toOutline } from './stream-pages.js'
-
-export const mentionPolicies = ['replace', 'keep'] as const
-export type MentionPolicy = (typeof mentionPolicies)[number]
+import { readCallbackValues, removeBodies } from '../stored-events/stored-callback.js'
+import { toOutline } from '../stored-events/stream-pages.js'
 
 /** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
 const minDistinctiveBytes = 8

@@ -2,11 +2,10 @@ import { KeyedMutex } from '#async'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, withoutForeignEvents, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
 import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../envelope.js'
+import type { ErasureCounts, MentionCounts, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../streams.js'
-import type { PendingErasure } from './erasure-journal.js'
-import type { ErasureCounts, MentionCounts } from './erasure-plan.js'
-import { isAccountOrItsBot } from './rules/named-accounts.js'
-import { readStoredEvents } from './stream-pages.js'
+import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
+import { readStoredEvents } from '../stored-events/stream-pages.js'
 
 /** An erasure as returned by the API. It does not contain the account. Until all events are rewritten, its counts are those of a dry run. */
 export interface RecordedErasure extends ErasureCounts {

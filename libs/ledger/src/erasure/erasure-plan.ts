@@ -4,49 +4,29 @@ import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
+import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
 import { merkleTreeStreams } from '../streams.js'
 import { openErasableStream, type ErasureBlocker } from './erasable-stream.js'
-import { createEraser, getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
-import { getErasureId } from './erasure-recorder.js'
+import { createEraser, getDefaultMentionPolicy, type Mention } from './eraser.js'
+import { getErasureId } from '../rewrite/erasure-recorder.js'
 import {
   addScanSlice,
   createEmptyScan,
+  scanLogSlice,
   sortStreamsForErasure,
   isDeliveryProgressStream,
   type AccountScan,
   type ScanSubject,
 } from './find-account.js'
-import { createLocalTaskRunner, type LogTaskRunner } from './log-tasks.js'
-import { isAccountOrItsBot } from './rules/named-accounts.js'
+import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
+import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
 import { createWordReplacer } from './rules/replace-word.js'
 import { renameStream } from './rules/room-references.js'
-import { readLastVisibleEvent } from './stream-pages.js'
+import { readLastVisibleEvent } from '../stored-events/stream-pages.js'
 
 const maxListedMentions = 100
 /** The alias used while planning an erasure. It cannot collide with a real alias, because real aliases start at `erased:1`. */
 const placeholderAlias = 'erased:0'
-
-/** The number of rooms and events that an erasure changes. */
-export interface ErasureCounts {
-  readonly rooms: number
-  readonly events: number
-}
-
-/** The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
-export interface MentionCounts {
-  readonly total: number
-  /** The number of mentions that the erasure leaves in place. */
-  readonly kept: number
-}
-
-export interface ErasureSubject {
-  readonly account: string
-  /**
-   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
-   * `keep` otherwise.
-   */
-  readonly mentions?: MentionPolicy | undefined
-}
 
 /** Describes what an erasure would do. */
 export interface ErasurePlan extends ErasureCounts {
@@ -78,7 +58,9 @@ interface PlanOptions {
   readonly onEvent?: (event: RecordedEvent) => void
 }
 
-interface ErasurePlannerDeps {
+type LogTaskRunner = TaskRunner<{ scanLogSlice: typeof scanLogSlice }>
+
+export interface ErasurePlannerDeps {
   readonly store: EventStore
   readonly runLogTask?: LogTaskRunner
   readonly shutdownSignal?: AbortSignal
@@ -90,7 +72,7 @@ export class ErasurePlanner {
   readonly #runLogTask: LogTaskRunner
   readonly #shutdownSignal: AbortSignal | undefined
 
-  constructor({ store, runLogTask = createLocalTaskRunner(store), shutdownSignal }: ErasurePlannerDeps) {
+  constructor({ store, runLogTask = createTaskRunner(store, { scanLogSlice }), shutdownSignal }: ErasurePlannerDeps) {
     this.#store = store
     this.#runLogTask = runLogTask
     this.#shutdownSignal = shutdownSignal

@@ -1,21 +1,29 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
+import type { KeyedMutex } from '#async'
 import { getRoomIdOfStream } from '#room'
 import { withForeignEvents, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
+import type {
+  ErasureCounts,
+  ErasureRequest,
+  ErasureSubject,
+  MentionCounts,
+  MentionPolicy,
+  PendingErasure,
+} from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../streams.js'
 import { DeliveryPause, type PauseRunner } from './delivery-pause.js'
 import type { ErasureBlocker } from './erasable-stream.js'
-import { getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
+import { getDefaultMentionPolicy, type Mention } from './eraser.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
-import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
-import { ErasurePlanner, type ErasureCounts, type ErasurePlan, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
-import { ErasureRecorder } from './erasure-recorder.js'
+import { ErasureJournal } from '../rewrite/erasure-journal.js'
+import { ErasurePlanner, type ErasurePlannerDeps, type ErasurePlan } from './erasure-plan.js'
+import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import type { AccountScan } from './find-account.js'
-import type { RetentionService } from './retention.js'
 import { replaceAccountInStreams } from './rewrite-account.js'
-import type { RewritePhase } from './rewrite-job.js'
-import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
+import type { RewritePhase } from '../rewrite/rewrite-job.js'
+import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
 import { containsAccount } from './rules/replace-word.js'
 
 export type { ErasureCounts, ErasureRequest, RecordedErasure }
@@ -23,9 +31,9 @@ export type { ErasureCounts, ErasureRequest, RecordedErasure }
 /** How long to remember an erasure request whose client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface AccountErasureServiceDeps extends RewriteRunnerDeps {
+export interface AccountErasureServiceDeps extends RewriteRunnerDeps, ErasurePlannerDeps {
   /** The retention service of the same process. An erasure never overlaps its batches. */
-  readonly retention?: Pick<RetentionService, 'mutex' | 'finishBatches'>
+  readonly retention?: { readonly mutex: KeyedMutex; finishBatches(): Promise<void> }
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
   /** Loads the function that converts an event to its cursor in the event feed. */

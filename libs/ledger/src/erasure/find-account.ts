@@ -2,13 +2,13 @@ import { yieldIfBusy } from '#async'
 import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { loadCursorCipher, type EventLog, type RecordedEvent } from '#store'
 import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../streams.js'
-import { getErasureId } from './erasure-recorder.js'
+import { getErasureId } from '../rewrite/erasure-recorder.js'
 import { hasLegacyCursor } from './legacy-cursors.js'
-import { erasableStreamPrefixes, isOwnEvent } from './own-events.js'
+import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
 import { createErasureCandidateFilter, derivedIdPattern } from './rules/candidate-events.js'
-import { listEventFields } from './rules/event-fields.js'
+import { listEventFields } from '../stored-events/event-fields.js'
 import { createWordFinder } from './rules/find-word.js'
-import { isAccountOrItsBot, listNamedAccounts } from './rules/named-accounts.js'
+import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 
 const eventsPerSlice = 10_000
 const eventsPerYield = 100

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { rewriteCursor, maskEventIdsInCursor, type EventStore, type JsonObject, type EventReplacement, type RecordedEvent } from '#store'
-import { isOwnEvent } from './own-events.js'
+import { isOwnEvent } from '../stored-events/own-events.js'
 
 /** The streams in which consumers and webhooks store their cursors. */
 const progressStreamPrefixes = ['feedConsumer', 'webhook']

@@ -1,6 +1,6 @@
 import type { Requester } from '#room'
 import type { EventLog } from '#store'
-import { readOptionalStream } from '../erasure/stream-pages.js'
+import { readOptionalStream } from '../stored-events/stream-pages.js'
 import { legalHoldsStream } from '../streams.js'
 
 /** What a hold preserves. Exactly one of the fields is present. */

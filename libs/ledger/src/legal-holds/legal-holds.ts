@@ -2,16 +2,14 @@ import { randomUUID } from 'node:crypto'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, raiseMinimumRelease, type DeduplicatingAppender, type EventStore } from '#store'
 import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../envelope.js'
-import type { AccountErasureService } from '../erasure/erasures.js'
-import type { RetentionService } from '../erasure/retention.js'
 import { legalHoldsStream } from '../streams.js'
 import { readLegalHolds, toHoldSubject, type LegalHold, type LegalHoldSubject } from './hold-records.js'
 
 export interface LegalHoldServiceDeps {
   readonly store: EventStore
   readonly stamp: EnvelopeContext
-  readonly erasures: Pick<AccountErasureService, 'findRunningErasureOf'>
-  readonly retention: Pick<RetentionService, 'waitForRunningBatches'>
+  readonly erasures: { findRunningErasureOf(subject: LegalHoldSubject, checkedIds: Set<string>): Promise<string | undefined> }
+  readonly retention: { waitForRunningBatches(): Promise<void> }
 }
 
 export interface LegalHoldRequest {

@@ -1,12 +1,12 @@
 import { getRoomIdOfStream } from '#room'
 import type { RecordedEvent } from '#store'
 import { accessEventType } from '../../streams.js'
-import { isAccountValue, isRoomIdValue, isTextValue } from './callback-body.js'
-import { listEventFields } from './event-fields.js'
+import { isAccountValue, isRoomIdValue, isTextValue } from '../../stored-events/callback-body.js'
+import { listEventFields } from '../../stored-events/event-fields.js'
 import { createWordFinder } from './find-word.js'
 import { listStringsInForeignEvent } from './foreign-event.js'
 import { renameRoomsInCursor } from './room-references.js'
-import { readCallbackValues } from './stored-callback.js'
+import { readCallbackValues } from '../../stored-events/stored-callback.js'
 
 /** Matches an escape that could hide a printable ASCII character from a plain text search, such as `%61` or `\u0061` for `a`. */
 const escapedAscii = /\\u00[2-7]|%[2-7]/i

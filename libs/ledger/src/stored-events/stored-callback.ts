@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject, RecordedEvent } from '#store'
-import type { BeforeHookResponse } from '../../callbacks/raw-callback.js'
 import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
+
+/** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
+export type BeforeHookResponse = { readonly status: number; readonly body: string }
 
 /** Matches the names of the query parameters and headers that are set only by the vendor or a proxy. Their values contain no user input. */
 const fixedRequestFields =

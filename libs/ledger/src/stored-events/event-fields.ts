@@ -1,7 +1,7 @@
 /** Describes what each field of a stored event contains, so that an erasure treats accounts, room IDs, and free text differently. */
 import { unescape } from 'node:querystring'
 import type { Json, JsonObject, RecordedEvent } from '#store'
-import { accessEventType } from '../../streams.js'
+import { accessEventType } from '../streams.js'
 
 /**
  * - `account`: a vendor account, or the person that a credential acted for.

@@ -9,10 +9,8 @@ import {
   type EventStore,
   type RecordedEvent,
 } from '#store'
-import type { Requester } from '#room'
-import type { ErasureCounts, ErasureSubject, MentionCounts } from './erasure-plan.js'
-import type { RoomExpiry } from './expired-data.js'
 import { loadJournalCipher } from './journal-cipher.js'
+import type { BatchType, ErasureRequestWithCounts, JournalEntry, PendingBatch, PendingErasure, RoomExpiry } from './journal-entries.js'
 import { retryOnConflict } from './retry-on-conflict.js'
 
 /**
@@ -29,43 +27,6 @@ const resumedStream = 'resumedErasures'
 const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20
 const idlePollIntervalMs = 200
-
-export interface JournalEntry {
-  readonly erasureId: string
-  /** The log position at which the work began. */
-  readonly position: bigint
-  readonly requestedAt: string
-}
-
-/** A `RoomsEmptied` batch moves whole rooms to new streams. An `EventsEmptied` batch leaves the events in their streams. */
-export type BatchType = 'RoomsEmptied' | 'EventsEmptied'
-
-export interface PendingBatch extends JournalEntry {
-  /** Set if the batch empties a room that takes several writes. Half a room cannot be planned again, so the plan is in the journal. */
-  readonly longRoom?: RoomExpiry | undefined
-}
-
-export interface ErasureRequest extends ErasureSubject {
-  readonly reason: string
-  readonly by: Requester
-}
-
-/**
- * An erasure request, plus the number of mentions of the account ID in text fields. The mentions are counted in advance, because they
- * cannot be counted once the events have been rewritten.
- */
-export interface ErasureRequestWithCounts extends ErasureRequest {
-  /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
-  readonly mentionCounts?: MentionCounts
-  /** Undefined if the erasure was started by a release up to 98f1241. */
-  readonly plannedCounts?: ErasureCounts
-}
-
-/** An erasure that has begun and has not yet removed the account from every event. */
-export interface PendingErasure extends ErasureRequestWithCounts, JournalEntry {
-  /** The name that replaces the account, such as `erased:7`. */
-  readonly alias: string
-}
 
 const toEntry = ({ data, metadata, position }: RecordedEvent): JournalEntry => ({
   erasureId: String(data['erasureId']),

@@ -8,7 +8,7 @@ import { expiredRoomStreamPrefix, merkleTreeStreams } from '../streams.js'
 import { ErasureJournal } from './erasure-journal.js'
 import { getErasureId } from './erasure-recorder.js'
 import { retryOnConflict } from './retry-on-conflict.js'
-import { readStoredEvents } from './stream-pages.js'
+import { readStoredEvents } from '../stored-events/stream-pages.js'
 
 /** The read models are updated early when this many rewritten events are waiting for them. */
 const maxWaitingEvents = 50_000

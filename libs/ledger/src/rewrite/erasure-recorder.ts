@@ -15,7 +15,7 @@ import { mapWithoutBlocking } from '#async'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
-import { isForeignStream, readLastVisibleEvent, readOptionalStream, toPages } from './stream-pages.js'
+import { isForeignStream, readLastVisibleEvent, readOptionalStream, toPages } from '../stored-events/stream-pages.js'
 
 /** The maximum number of redacted events that one `SubjectErased` event covers. */
 const maxEventsPerRecord = 500

@@ -2,7 +2,7 @@ import { yieldIfBusy } from '#async'
 import { livesEmptiedEventType } from '#room'
 import { canHideEvents, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
 import { isOwnEvent } from './own-events.js'
-import { getCallbackEvidence } from './rules/stored-callback.js'
+import { getCallbackEvidence } from './stored-callback.js'
 
 /** A page is rewritten in one transaction, which blocks the event loop on SQLite. */
 export const eventsPerPage = 250

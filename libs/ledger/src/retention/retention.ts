@@ -5,25 +5,26 @@ import { livesEmptiedEventType } from '#room'
 import { isSharedStore, pauseFor, StoreUnavailableError } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { isRefusal } from '../refusal.js'
+import type { BatchType, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
 import { expiredRoomStreamPrefix } from '../streams.js'
 import { emptyLongRoom, emptyShortRooms, emptyStreams, isLongRoom, type BatchContext } from './empty-events.js'
-import { ErasureJournal, type BatchType, type PendingBatch } from './erasure-journal.js'
-import { ErasureRecorder } from './erasure-recorder.js'
+import { ErasureJournal } from '../rewrite/erasure-journal.js'
+import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import {
   createOldEventScanner,
   expiredOnAirStreamSuffix,
   findRoomsWithOldLives,
   getRetentionCutoff,
+  planRoomExpiry,
   readExpiredCallbacks,
   toRanges,
   type OldEventReader,
-  type RoomExpiry,
 } from './expired-data.js'
 import { inspectBatches } from './interrupted-batches.js'
-import { createLocalTaskRunner } from './log-tasks.js'
+import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
-import { defaultTakeoverCheckMs, RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from './rewrite-runner.js'
-import { toPages } from './stream-pages.js'
+import { defaultTakeoverCheckMs, RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
+import { toPages } from '../stored-events/stream-pages.js'
 
 interface RetentionDeps extends RewriteRunnerDeps {
   /** The number of days after which data expires. 0 disables retention. */
@@ -36,6 +37,7 @@ interface RetentionDeps extends RewriteRunnerDeps {
   readonly scope?: 'rooms' | 'all'
   /** Finds the destroyed rooms. It is not needed to finish interrupted batches. */
   readonly roomIndex?: Pick<RoomIndex, 'listRooms' | 'waitFor'>
+  readonly runLogTask?: TaskRunner<{ planRoomExpiry: typeof planRoomExpiry }>
   /** Finds old events with an index. Default: a search of the whole log. */
   readonly readOldEvents?: OldEventReader
   /** Waits until the other instances have read the journal, so that they report a new cutoff before its data disappears. */
@@ -70,7 +72,7 @@ const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoom
 export const createRetentionService = (deps: RetentionDeps) => {
   const stopping = new AbortController()
   const { store, stamp, logger, days, scope = 'rooms', roomIndex, takeoverCheckMs = defaultTakeoverCheckMs } = deps
-  const { runLogTask = createLocalTaskRunner(store), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
+  const { runLogTask = createTaskRunner(store, { planRoomExpiry }), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
   const journal = new ErasureJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
   const mutex = new KeyedMutex()

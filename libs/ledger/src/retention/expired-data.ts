@@ -14,12 +14,12 @@ import {
   roomStreamPrefix,
   toOnAirStreamName,
   toRoomStreamName,
-  type EmptiedEventData,
 } from '#room'
 import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import type { ExpiredEvents, RoomExpiry } from '../rewrite/journal-entries.js'
 import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../streams.js'
-import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } from './stream-pages.js'
+import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } from '../stored-events/stream-pages.js'
 
 const dayMs = 24 * 3_600_000
 /** Seats that are released this soon after a room has ended belong to that room, and not to the next use of its ID. */
@@ -29,28 +29,6 @@ export const expiredOnAirStreamSuffix = '-onAir'
 
 /** Returns the time before which data has expired. Both `now` and the result are RFC 3339 timestamps. */
 export const getRetentionCutoff = (now: string, days: number): string => new Date(Date.parse(now) - days * dayMs).toISOString()
-
-/** The expired events of one stream. */
-export interface ExpiredEvents {
-  readonly stream: string
-  /** Runs of consecutive revisions, in ascending order. Both ends are inclusive. */
-  readonly ranges: readonly (readonly [first: number, last: number])[]
-  /** Set if the whole stream has expired. Its events move to this stream with a random name, because a room ID may identify a person. */
-  readonly target?: string
-  /** The `data` that remains in each event. Default: an empty object. */
-  readonly data?: EmptiedEventData
-}
-
-/** What retention removes from one room. */
-export interface RoomExpiry {
-  readonly roomId: string
-  /** False if the room ID is still in use, so that only earlier broadcasts have expired. */
-  readonly isWholeRoom: boolean
-  /** The number of earlier broadcasts that have expired, or 0 for a whole room. */
-  readonly lives: number
-  /** The on-air stream comes first. After a crash, the next run finds the room only if its main stream is unchanged. */
-  readonly streams: readonly ExpiredEvents[]
-}
 
 export const toRanges = (revisions: readonly number[]): ExpiredEvents['ranges'] => {
   const ranges: [number, number][] = []

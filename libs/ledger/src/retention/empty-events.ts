@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { emptiedEventType } from '#room'
 import type { EventReplacement, EventStore } from '#store'
-import type { PendingBatch } from './erasure-journal.js'
-import { createErasureMetadata } from './erasure-recorder.js'
-import { countExpiredEvents, type ExpiredEvents, type RoomExpiry } from './expired-data.js'
-import type { RewriteJob } from './rewrite-job.js'
-import { eventsPerPage, readLastVisibleEvent, readStoredEvents, toPages } from './stream-pages.js'
+import { createErasureMetadata } from '../rewrite/erasure-recorder.js'
+import type { ExpiredEvents, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
+import { countExpiredEvents } from './expired-data.js'
+import type { RewriteJob } from '../rewrite/rewrite-job.js'
+import { eventsPerPage, readLastVisibleEvent, readStoredEvents, toPages } from '../stored-events/stream-pages.js'
 
 /** The most events of one room that are emptied in a single write. */
 const maxEventsPerShortRoom = 1_000

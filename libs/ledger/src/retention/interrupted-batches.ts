@@ -1,7 +1,7 @@
 import { withoutForeignEvents, type EventLog } from '#store'
+import type { PendingBatch } from '../rewrite/journal-entries.js'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
-import type { PendingBatch } from './erasure-journal.js'
-import { getErasureId, getRedactedEventHashes } from './erasure-recorder.js'
+import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
 
 export interface InterruptedBatch {
   readonly batch: PendingBatch

@@ -1,17 +1,14 @@
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
-import type { JournalEntry } from './erasure-journal.js'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
-import type { LogTaskRunner } from './log-tasks.js'
+import type { JournalEntry } from './journal-entries.js'
 import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
 
 const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
 export const defaultTakeoverCheckMs = 30_000
 
 export interface RewriteRunnerDeps extends RewriteJobDeps {
-  /** Runs searches of the log. Default: they run on the current thread. */
-  readonly runLogTask?: LogTaskRunner
   readonly retryPolicy?: BackoffPolicy
   /** Milliseconds between checks for jobs that another instance has abandoned. Default: 30,000. */
   readonly takeoverCheckMs?: number

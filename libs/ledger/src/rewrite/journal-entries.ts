@@ -1,0 +1,86 @@
+// The stored format of the journal. A job that any release has left unfinished must still be readable.
+import type { EmptiedEventData, Requester } from '#room'
+
+export const mentionPolicies = ['replace', 'keep'] as const
+export type MentionPolicy = (typeof mentionPolicies)[number]
+
+/** The number of rooms and events that an erasure changes. */
+export interface ErasureCounts {
+  readonly rooms: number
+  readonly events: number
+}
+
+/** The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
+export interface MentionCounts {
+  readonly total: number
+  /** The number of mentions that the erasure leaves in place. */
+  readonly kept: number
+}
+
+export interface ErasureSubject {
+  readonly account: string
+  /**
+   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
+   * `keep` otherwise.
+   */
+  readonly mentions?: MentionPolicy | undefined
+}
+
+/** The expired events of one stream. */
+export interface ExpiredEvents {
+  readonly stream: string
+  /** Runs of consecutive revisions, in ascending order. Both ends are inclusive. */
+  readonly ranges: readonly (readonly [first: number, last: number])[]
+  /** Set if the whole stream has expired. Its events move to this stream with a random name, because a room ID may identify a person. */
+  readonly target?: string
+  /** The `data` that remains in each event. Default: an empty object. */
+  readonly data?: EmptiedEventData
+}
+
+/** What retention removes from one room. */
+export interface RoomExpiry {
+  readonly roomId: string
+  /** False if the room ID is still in use, so that only earlier broadcasts have expired. */
+  readonly isWholeRoom: boolean
+  /** The number of earlier broadcasts that have expired, or 0 for a whole room. */
+  readonly lives: number
+  /** The on-air stream comes first. After a crash, the next run finds the room only if its main stream is unchanged. */
+  readonly streams: readonly ExpiredEvents[]
+}
+
+export interface JournalEntry {
+  readonly erasureId: string
+  /** The log position at which the work began. */
+  readonly position: bigint
+  readonly requestedAt: string
+}
+
+/** A `RoomsEmptied` batch moves whole rooms to new streams. An `EventsEmptied` batch leaves the events in their streams. */
+export type BatchType = 'RoomsEmptied' | 'EventsEmptied'
+
+export interface PendingBatch extends JournalEntry {
+  /** Set if the batch empties a room that takes several writes. Half a room cannot be planned again, so the plan is in the journal. */
+  readonly longRoom?: RoomExpiry | undefined
+}
+
+export interface ErasureRequest extends ErasureSubject {
+  readonly reason: string
+  readonly by: Requester
+}
+
+/**
+ * An erasure request, plus the number of mentions of the account ID in text fields. The mentions are counted in advance, because they
+ * cannot be counted once the events have been rewritten.
+ */
+export interface ErasureRequestWithCounts extends ErasureRequest {
+  /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
+  readonly mentionCounts?: MentionCounts
+  /** Undefined if the erasure was started by a release up to 98f1241. */
+  readonly plannedCounts?: ErasureCounts
+}
+
+/** An erasure that has begun and has not yet removed the account from every event. */
+export interface PendingErasure extends ErasureRequestWithCounts, JournalEntry {
+  /** The name that replaces the account, such as `erased:7`. */
+  readonly alias: string
+}
