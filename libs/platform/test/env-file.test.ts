@@ -35,6 +35,26 @@ it.each([
   expect(() => withEnvFile({}, writeEnv('PORT=1\r\n', line))).toThrow(/DATA_DIR .*line 2 of/)
 })
 
+it.each([
+  ['port=5432', { PORT: '1' }],
+  ['set PORT=5432', { PORT: '1' }],
+  ['PORT=1\nport: 5432', {}],
+  ['live_rate_limit=5432', { LIVE_RATE_LIMIT: '1' }],
+  ['event_store_url=5432', { EVENT_STORE_URL_FILE: 'url.txt' }],
+  [toUtf16('PORT=5432'), { PORT: '1' }],
+])('only warns about the .env line %s if the setting itself is given', (line, env) => {
+  const file = writeEnv('# A file that another program reads too.\n', line)
+
+  const { problems } = readSettings(withEnvFile(env, file))
+
+  expect(problems.filter(({ variable }) => variable !== variable.toUpperCase())).toEqual([])
+  expect(listEnvWarnings(env, file)).toEqual([expect.stringContaining('is ignored')])
+})
+
+it('rejects a lower-case line if the setting is empty in the environment', () => {
+  expect(() => withEnvFile({ PORT: '' }, writeEnv('port=5432'))).toThrow(/PORT on line 1/)
+})
+
 it('rejects UTF-8 that was appended to a UTF-16 file', () => {
   expect(() => withEnvFile({}, writeEnv(toUtf16('\uFEFFPORT=1\r\n'), 'DATA_DIR=ledger\n'))).toThrow(/DATA_DIR on line 2 .* encoding/)
 })

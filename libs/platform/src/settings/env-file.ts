@@ -22,16 +22,25 @@ const assignment = /^[ \t]*(?:export )?[ \t]*([\w.-]+)[ \t]*=(.*)$/
  * @param file The file's path. A missing file is ignored. The file may use UTF-8 or UTF-16, a byte order mark, any line endings, quotes,
  *   and `export`.
  * @throws SettingsError if the file is unreadable, or if a line that is meant for a setting would be ignored or misread. Such a line is
- *   rejected instead of corrected, because a ledger may already exist at the location that applies without it.
+ *   rejected instead of corrected, because a ledger may already exist at the location that applies without it. If the setting
+ *   itself is also given, an ignored line only causes a warning, because it may belong to another program.
  */
 export const withEnvFile = (env: Environment, file: string): Environment => {
   const { variables, lines } = readEnvFile(file)
   const settingNames = listSettingNames()
-  const problems = lines.flatMap((line) => checkEncoding(line, settingNames) ?? checkAssignment(line, variables, settingNames) ?? [])
+  const problems = lines.flatMap((line) => {
+    const problem = checkIgnoredLine(line, variables, settingNames)
+    const isHarmless = !problem || isGivenElsewhere(problem.variable, line, env, variables)
+    return isHarmless ? (checkValue(line, variables, settingNames) ?? []) : problem
+  })
   if (problems.length > 0) {
     throw new SettingsError(problems)
   }
-  return { ...variables, ...Object.fromEntries(Object.entries(env).filter(([name]) => isVariableSet(env, name))) }
+  // Leave out other spellings of a setting, which would be rejected as unknown variables.
+  const fileEntries = Object.entries(variables).filter(
+    ([name]) => isSetting(name, settingNames) || !settingNames.includes(name.toUpperCase()),
+  )
+  return Object.fromEntries([...fileEntries, ...Object.entries(env).filter(([name]) => isVariableSet(env, name))])
 }
 
 /**
@@ -55,6 +64,13 @@ export const listEnvWarnings = (env: Environment, file: string): readonly string
     const lastLine = lines.findLast((line) => line.name === name)!
     if (lastLine.rawValue !== rawValue && rawValue.trim() !== '') {
       warnings.push(`${name} on ${location} is ignored, because ${lastLine.location} sets it again.`)
+    }
+  }
+  // The first loop has covered the plain assignments.
+  for (const line of lines.filter(({ name }) => name === '')) {
+    const variable = checkIgnoredLine(line, variables, settingNames)?.variable
+    if (variable !== undefined && isGivenElsewhere(variable, line, env, variables)) {
+      warnings.push(`${variable} on ${line.location} is ignored, because the line is not a plain assignment in the file's encoding.`)
     }
   }
   return warnings
@@ -103,19 +119,28 @@ const intendedName = /^\W*(?:(?:set|setx|setenv|export|declare|readonly|env|envi
 
 const checkAssignment = (line: EnvLine, variables: Environment, settingNames: readonly string[]): SettingProblem | undefined => {
   const { text, name, location } = line
-  if (/^\s*(#|;|\/\/|::)/.test(text)) {
+  const isComment = /^\s*(#|;|\/\/|::)/.test(text)
+  if (isComment || (name in variables && isSetting(name, settingNames))) {
     return undefined
   }
+  const variable = (name || (intendedName.exec(text.normalize('NFKC'))?.[1] ?? '')).toUpperCase()
+  const lacksEqualsSign = name === '' && /^[ \t]*(?:export\s+)?[A-Z]+(?:_[A-Z]+)+\b(?![ \t]*=)/.test(text)
+  return lacksEqualsSign || settingNames.includes(variable)
+    ? { variable, message: `on ${location} would be ignored. Write the line as ${variable}=VALUE, and close any quote above it` }
+    : undefined
+}
+
+const checkIgnoredLine: typeof checkAssignment = (line, variables, settingNames) =>
+  checkEncoding(line, settingNames) ?? checkAssignment(line, variables, settingNames)
+
+/** An empty value in the file counts only against a plain assignment, so that `PORT=` can mark `port=5432` as another program's. */
+const isGivenElsewhere = (variable: string, line: EnvLine, env: Environment, variables: Environment): boolean =>
+  (line.name !== '' && variable in variables) ||
+  [variable, `${variable}_FILE`].some((name) => isVariableSet(variables, name) || isVariableSet(env, name))
+
+const checkValue = ({ name, location }: EnvLine, variables: Environment, settingNames: readonly string[]): SettingProblem | undefined => {
   const value = variables[name]
-  if (value === undefined || !isSetting(name, settingNames)) {
-    const variable = (name || (intendedName.exec(text.normalize('NFKC'))?.[1] ?? '')).toUpperCase()
-    const lacksEqualsSign = name === '' && /^[ \t]*(?:export\s+)?[A-Z]+(?:_[A-Z]+)+\b(?![ \t]*=)/.test(text)
-    // If the file also has the exact name, the other spelling belongs to another program.
-    const isForOtherProgram = name !== '' && variable in variables
-    if (lacksEqualsSign || (settingNames.includes(variable) && !isForOtherProgram)) {
-      return { variable, message: `on ${location} would be ignored. Write the line as ${variable}=VALUE, and close any quote above it` }
-    }
-  } else if (value.includes('\uFFFD')) {
+  if (isSetting(name, settingNames) && value?.includes('\uFFFD')) {
     return { variable: name, message: `on ${location} is not valid UTF-8. Save the file as UTF-8` }
   }
   // Appending to a file that does not end with a line break joins two assignments.
