@@ -32,7 +32,7 @@ export const readEnvWarnings = (): readonly string[] => {
   }
 }
 
-/** Adds the settings for sandbox mode. `LIVE_BASE_URL` and the default `API_KEYS_FILE` are placeholders until the sandbox has started. */
+/** Adds the settings for sandbox mode. `LIVE_BASE_URL` is a placeholder until the sandbox has started. */
 export const withSandboxDefaults = (env: Environment) => {
   const dataDir = createSettingsReader(env).path('DATA_DIR') ?? 'data'
   const withDefault = (variable: string, fallback: string): string => (isVariableSet(env, variable) ? env[variable]! : fallback)
@@ -47,7 +47,7 @@ export const withSandboxDefaults = (env: Environment) => {
     LOG_LEVEL: withDefault('LOG_LEVEL', 'warn'),
     // Sandbox mode runs a single instance, so the signing key does not need to be shared.
     AUDIT_SIGNING_KEY_FILE: withDefault('AUDIT_SIGNING_KEY_FILE', join(dataDir, 'audit-key.pem')),
-    API_KEYS_FILE: withDefault('API_KEYS_FILE', join(dataDir, 'made later')),
+    API_KEYS_FILE: withDefault('API_KEYS_FILE', join(dataDir, 'sandbox-api-keys.json')),
   }
 }
 

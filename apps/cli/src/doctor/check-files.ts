@@ -31,7 +31,7 @@ export const checkApiKeys = (
   if (apiKeysFile === undefined) {
     return createSkippedFinding('API keys', 'API_KEYS_FILE is not set, so the service accepts only tokens from OIDC_ISSUER')
   }
-  if (isCreatedOnStart && !existsSync(apiKeysFile)) {
+  if (isCreatedOnStart) {
     return createOkFinding('API keys', 'a trial key will be created on startup')
   }
   try {

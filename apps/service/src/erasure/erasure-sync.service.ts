@@ -192,7 +192,9 @@ export class ErasureSync {
     await this.poll()
     await this.waitForReadModels()
     const compactedUpTo = this.lastRewrite
-    await Promise.all(this.readModels.map((readModel) => readModel.compact()))
+    for (const readModel of this.readModels) {
+      await readModel.compact()
+    }
     // Clear `uncompactedSince` only after compaction succeeds, so that the next poll retries after a failure.
     if (this.lastRewrite === compactedUpTo) {
       this.uncompactedSince = undefined

@@ -1,11 +1,10 @@
-import { checkDiskSpace, measureDisks } from '#ledger/checklist'
+import { checkDiskSpace } from '#ledger/checklist'
 import type { Logger, Settings } from '#platform'
-import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
 
 const checkIntervalMs = 5_000
 const reminderIntervalMs = 3_600_000
 
-/** Reports the free disk space in the metrics, and logs a shortage. It is not a provider, because it also runs with `--inbox-only`. */
+/** Logs a shortage of disk space. It is not a provider, because it also runs with `--inbox-only`. */
 export class DiskMonitor implements Disposable {
   private timer: NodeJS.Timeout | undefined
   private lastWarning: { readonly at: number; readonly isUrgent: boolean } | undefined
@@ -16,10 +15,6 @@ export class DiskMonitor implements Disposable {
   ) {}
 
   start(): void {
-    const read = (field: 'freeBytes' | 'neededBytes') => async () =>
-      measureDisks(this.settings).map((measurement) => [measurement.disk, measurement[field]] as const)
-    registerSingleLabelGauge('room_ledger_disk_free_bytes', 'Free disk space, by disk (data, store)', 'disk', read('freeBytes'))
-    registerSingleLabelGauge('room_ledger_disk_needed_bytes', 'The free space below which the service warns', 'disk', read('neededBytes'))
     this.check()
     this.timer = setInterval(() => this.check(), checkIntervalMs).unref()
   }

@@ -6,6 +6,7 @@ import Fastify from 'fastify'
 import type { Inbox } from '#ledger/inbox'
 import { createConnectionManager, getLocalUrl } from '#platform'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
+import { registerDiskGauges } from '../health/disk.metrics.js'
 import { ClosingNotice } from './closing-notice.js'
 import { listen } from './listen.js'
 import { buildServerOptions } from './server-options.js'
@@ -31,6 +32,7 @@ export const createServicePort = async (
 ): Promise<ServicePort> => {
   const { settings, logger } = options
   const gateway = new CallbackGateway(settings, inbox, logger)
+  registerDiskGauges(settings)
   const connections = createConnectionManager()
   const closingNotice = new ClosingNotice()
   let application: RequestListener | undefined

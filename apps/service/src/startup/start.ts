@@ -5,6 +5,7 @@ import { getInboxPath, Inbox, InboxInUseError } from '#ledger/inbox'
 import { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
 import { applyProxySettings, openApiKeys, SettingsError, type ApiKeys, type Environment, type Settings } from '#platform/settings'
+import { DiskMonitor } from '../health/disk-monitor.js'
 import { openResources } from '../infrastructure/resources.js'
 import { loadAndVerifySettings } from './verify-settings.js'
 import type { ServicePort } from './service-port.js'
@@ -51,7 +52,6 @@ export const startWithSettings = async (settings: Settings, options: StartOption
 
   const context = { settings, logger, apiKeys }
   const url = await (options.inboxOnly ? startInboxOnly(context, cleanup) : startLedger(context, cleanup, options))
-  const { DiskMonitor } = await import('../health/disk-monitor.js')
   // Log the warnings last, so that they do not distract from a startup error.
   cleanup.use(new DiskMonitor(settings, logger)).start()
   for (const { message, ...fields } of permissionWarnings) {

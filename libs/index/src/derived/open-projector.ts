@@ -12,7 +12,7 @@ import {
   type RecordedEvent,
   type RewriteSummary,
 } from '#store'
-import { isSqliteCorruptionError } from '#store/sqlite-file'
+import { assertFreeSpace, isSqliteCorruptionError, measureUsedBytes } from '#store/sqlite-file'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { readLogCheckpoint } from './log-checkpoint.js'
@@ -306,6 +306,8 @@ export const openProjector = async (
       // If a stream was renamed, the checkpoint may still contain its old name. Catch up first, so that a newer checkpoint overwrites it.
       await tracker.waitFor(await store.head(), compactionCatchUpTimeoutMs)
       await withFollowingPaused(async () => {
+        // VACUUM writes the content twice: to a temporary file, and from there to the write-ahead log.
+        assertFreeSpace(options.file, 2 * measureUsedBytes(file.db))
         file.db.exec('VACUUM')
         // The write-ahead log can be truncated only when no reader is using it.
         while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {

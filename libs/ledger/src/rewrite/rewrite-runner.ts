@@ -145,7 +145,17 @@ export class RewriteRunner {
 
   #compact(): Promise<void> {
     const { store, derivedFiles } = this.#deps
-    const compactFiles = (): Promise<unknown> => Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
+    // Compact one file at a time, because each checks the free disk space only for itself.
+    const compactFiles = async (): Promise<void> => {
+      try {
+        for (const file of derivedFiles) {
+          await file.compact()
+        }
+      } finally {
+        // This can free the space that a read model lacked.
+        await store.compact?.()
+      }
+    }
     return this.#mutex.runExclusive('compact', () => this.#policy.compact(compactFiles))
   }
 

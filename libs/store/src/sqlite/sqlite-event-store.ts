@@ -5,6 +5,7 @@ import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
 import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type EventReplacement } from '#store'
+import { assertFreeSpace, measureUsedBytes } from '#store/sqlite-file'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { retryWhileBusy, withoutBusyWait } from './busy-wait.js'
 import { createCompactedCopy } from './copy-file.js'
@@ -188,6 +189,7 @@ export const createSqliteEventStore = (
 
   const tryCompact = async (): Promise<boolean> => {
     assertOpen()
+    assertFreeSpace(path, measureUsedBytes(file.db))
     const copyPath = `${path}-new`
     try {
       await createCompactedCopy(path, copyPath, closing.signal)
