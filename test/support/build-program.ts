@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { Plugin } from 'vite'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const sources = [
@@ -20,15 +21,22 @@ const cacheDirectory = join(tmpdir(), 'room-ledger-builds')
 /** After this many milliseconds, an unfinished build is assumed to have been killed. */
 const buildTimeoutMs = 120_000
 
+/** A bundle that a plugin has changed. */
+interface Variant {
+  readonly plugin: Plugin
+  /** The file that defines the plugin, relative to the repository. */
+  readonly source: string
+}
+
 /**
  * Bundles the program from the current sources. `dist` is not used, because it may be stale or in use by another process.
  * Many test files run the program, so the bundle is reused until the sources change.
  * @returns the directory that contains the bundle's `dist` directory
  */
-export const buildProgram = async (): Promise<string> => {
-  const buildDirectory = join(cacheDirectory, await computeCacheKey(sources))
+export const buildProgram = async (variant?: Variant): Promise<string> => {
+  const buildDirectory = join(cacheDirectory, await computeCacheKey(variant ? [...sources, variant.source] : sources))
   if (!existsSync(buildDirectory)) {
-    await buildOnce(buildDirectory)
+    await buildOnce(buildDirectory, variant?.plugin)
   }
   return buildDirectory
 }
@@ -49,7 +57,7 @@ const computeCacheKey = async (names: readonly string[]): Promise<string> => {
 }
 
 /** Builds under a lock, so that one process builds while the others wait. */
-const buildOnce = async (buildDirectory: string): Promise<void> => {
+const buildOnce = async (buildDirectory: string, plugin?: Plugin): Promise<void> => {
   await mkdir(cacheDirectory, { recursive: true })
   const lock = `${buildDirectory}.lock`
   for (const deadline = Date.now() + buildTimeoutMs; !existsSync(buildDirectory);) {
@@ -60,7 +68,7 @@ const buildOnce = async (buildDirectory: string): Promise<void> => {
     if (hasLock) {
       try {
         // Another process may have finished the build between our check and acquiring the lock.
-        return existsSync(buildDirectory) ? undefined : await build(buildDirectory)
+        return existsSync(buildDirectory) ? undefined : await build(buildDirectory, plugin)
       } finally {
         await rm(lock, { recursive: true, force: true })
       }
@@ -72,12 +80,12 @@ const buildOnce = async (buildDirectory: string): Promise<void> => {
   }
 }
 
-const build = async (buildDirectory: string): Promise<void> => {
+const build = async (buildDirectory: string, plugin?: Plugin): Promise<void> => {
   const stagingDirectory = await mkdtemp(join(cacheDirectory, 'building-'))
   try {
     // Import lazily, so that only the process that builds loads the bundler.
     const { bundleProgram } = await import('./bundle-program.js')
-    await bundleProgram(root, stagingDirectory, buildDirectory)
+    await bundleProgram(root, stagingDirectory, buildDirectory, plugin)
     for (const entry of await readdir(cacheDirectory)) {
       await removeIfOld(join(cacheDirectory, entry))
     }

@@ -22,7 +22,7 @@ const copiedFiles = ['package.json', 'libs/store/src/projections', 'libs/audit/v
  * @param outputDirectory the directory to write the bundle to
  * @param runDirectory the directory the bundle will run from. URLs relative to a source file are compiled in with this path.
  */
-export const bundleProgram = async (root: string, outputDirectory: string, runDirectory: string): Promise<void> => {
+export const bundleProgram = async (root: string, outputDirectory: string, runDirectory: string, plugin?: Plugin): Promise<void> => {
   const importMetaUrlPlugin: Plugin = {
     name: 'rewrite-import-meta-url',
     transform: {
@@ -40,7 +40,7 @@ export const bundleProgram = async (root: string, outputDirectory: string, runDi
     resolve: { conditions },
     // Nest also requires these packages by name, and decorator metadata must live in a single copy of each.
     ssr: { noExternal: true, external: ['class-transformer', 'class-validator'], resolve: { conditions } },
-    plugins: [importMetaUrlPlugin],
+    plugins: [importMetaUrlPlugin, plugin],
     build: {
       ssr: true,
       target: 'node24',

@@ -5,7 +5,12 @@ import { createProgram } from '../../apps/cli/src/program.js'
  * Runs a `room-ledger` command in this process, at a tenth of the cost of spawning one. Use `runProgram` to test
  * process-level behavior such as locks, signals, or the umask.
  */
-export const callProgram = async (args: readonly string[], env: Readonly<Record<string, string>>, directory: string) => {
+export const callProgram = async (
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+  directory: string,
+  create = createProgram,
+) => {
   const { env: originalEnv } = process
   const originalDirectory = process.cwd()
   const output = { stdout: '', stderr: '' }
@@ -21,7 +26,7 @@ export const callProgram = async (args: readonly string[], env: Readonly<Record<
   process.chdir(directory)
   process.exitCode = undefined
   try {
-    await createProgram().parseAsync(args, { from: 'user' })
+    await create().parseAsync(args, { from: 'user' })
     return { code: Number(process.exitCode ?? 0), ...output }
   } catch (error) {
     if (error instanceof ProcessExitError) {

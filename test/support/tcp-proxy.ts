@@ -8,6 +8,10 @@ export interface TcpProxy {
   resetConnections(): void
   /** Keeps existing connections open but discards their data, like a firewall that has lost their state. New connections work. */
   discardTraffic(): void
+  /** Passes requests on existing connections to the target, and discards its responses. */
+  discardResponses(): void
+  /** While the proxy is blocked, it resets each new connection. */
+  setBlocked(isBlocked: boolean): void
   /** Returns the number of connections opened so far. */
   connectionCount(): number
   close(): Promise<void>
@@ -16,11 +20,18 @@ export interface TcpProxy {
 /** @param getTargetUrl returns the URL to forward to. It is called for each new connection. */
 export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProxy> => {
   const sockets = new Set<Socket>()
+  const upstreams = new WeakSet<Socket>()
   let connectionCount = 0
-  const server = createServer((client) => {
+  let isBlocked = false
+  const server = createServer({ noDelay: true }, (client) => {
     connectionCount += 1
+    if (isBlocked) {
+      client.resetAndDestroy()
+      return
+    }
     const { hostname, port } = new URL(getTargetUrl())
-    const upstream = connect(Number(port), hostname)
+    const upstream = connect(Number(port), hostname).setNoDelay()
+    upstreams.add(upstream)
     for (const [source, destination] of [
       [client, upstream],
       [upstream, client],
@@ -37,6 +48,8 @@ export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProx
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     resetConnections,
     discardTraffic: () => sockets.forEach((socket) => void socket.unpipe().resume()),
+    discardResponses: () => [...sockets].filter((socket) => upstreams.has(socket)).forEach((socket) => void socket.unpipe().resume()),
+    setBlocked: (value) => void (isBlocked = value),
     connectionCount: () => connectionCount,
     close: async () => {
       const closePromise = once(server.close(), 'close')

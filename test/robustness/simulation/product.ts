@@ -1,0 +1,98 @@
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import type { Plugin } from 'vite'
+import { buildProgram } from '../../support/build-program.js'
+import { callProgram } from '../../support/call-program.js'
+import { clock, createTimeoutSignal, currentProcess, simulatedGlobals } from './clock.js'
+
+/** New values for the product's constants of these names, so that a few dozen events fill every page and cache. */
+const loweredLimits = {
+  busyTimeoutMs: 10,
+  callbacksPerBatch: 2,
+  compactionThreshold: 3,
+  defaultFactsPerSegment: 3,
+  eventsPerFold: 5,
+  eventsPerPage: 3,
+  factsPerTransaction: 7,
+  foldChunkSize: 5,
+  leavesPerPage: 20,
+  maxCachedEvents: 10,
+  maxCachedItems: 20,
+  maxCachedRevisions: 2,
+  maxEventsPerRecord: 4,
+  maxEventsPerShortRoom: 5,
+  maxRowsPerLogPage: 20,
+  maxRowsPerStreamPage: 4,
+  maxTrackedStreams: 3,
+  pageSize: 3,
+  roomsPerBatch: 2,
+  socketCount: 1,
+}
+
+const timersModule = 'simulated-timers'
+const replacements = new Map<RegExp, string>([
+  ...Object.entries(loweredLimits).map(([name, value]) => [new RegExp(`(?<=const ${name} = )\\d.*`), String(value)] as const),
+  [/node:timers\/promises/, timersModule],
+  [/AbortSignal\.timeout/g, 'simulation.createTimeoutSignal'],
+  [/(?<=DestinationStream = )process\.stdout/, 'simulation.logDestination'],
+  // A worker thread would not share the clock, so the read models run on the main thread, as they do from source.
+  [/import\.meta\.url\.endsWith\('\.ts'\)(?= \? runOnCurrentThread)/, 'true'],
+])
+const entries = { service: 'apps/service/src/startup/start.ts', cli: 'apps/cli/src/program.ts' }
+
+const createPlugin = (): Plugin => {
+  const unusedPatterns = new Set(replacements.keys())
+  return {
+    name: 'simulation',
+    enforce: 'pre',
+    config: (config) => {
+      config.define = Object.fromEntries(Object.keys(simulatedGlobals).map((name) => [name, `simulation.${name}`]))
+      // Cache entries must expire in simulated time.
+      config.ssr!.noExternal = ['lru-cache']
+      const { input, output } = config.build!.rolldownOptions!
+      Object.assign(input!, entries)
+      // The product's child processes and worker threads use real time.
+      Object.assign(output!, { intro: 'const simulation = globalThis.roomLedgerSimulation ?? globalThis;' })
+    },
+    resolveId: (id) => (id === timersModule ? id : undefined),
+    load: (id) =>
+      id === timersModule ? `export { setImmediate } from 'node:timers/promises'; export const setTimeout = simulation.sleep` : undefined,
+    transform: {
+      filter: { id: /\/(apps|libs)\/.*\.ts$/ },
+      handler: (source) => {
+        let code = source
+        for (const [pattern, replacement] of replacements) {
+          code = code.replace(pattern, () => {
+            unusedPatterns.delete(pattern)
+            return replacement
+          })
+        }
+        return code
+      },
+    },
+    generateBundle: () => {
+      if (unusedPatterns.size > 0) {
+        throw new Error(`No source file matches ${[...unusedPatterns].join(' or ')}. Update ${import.meta.filename}.`)
+      }
+    },
+  }
+}
+
+const buildAndLoad = async () => {
+  const directory = await buildProgram({ plugin: createPlugin(), source: 'test/robustness/simulation/product.ts' })
+  const logDestination = { write: (line: string) => currentProcess.getStore()?.log(line) }
+  Object.assign(globalThis, { roomLedgerSimulation: { ...simulatedGlobals, sleep: clock.sleep, createTimeoutSignal, logDestination } })
+  // Vitest would transform an imported bundle again.
+  const require = createRequire(join(directory, 'package.json'))
+  const { startService }: typeof import('../../../apps/service/src/startup/start.js') = require('./dist/service.js')
+  const { createProgram } = require('./dist/cli.js')
+  return {
+    startService,
+    runCommand: (args: readonly string[], env: Record<string, string>, cwd: string) => callProgram(args, env, cwd, createProgram),
+  }
+}
+
+let product: ReturnType<typeof buildAndLoad> | undefined
+
+/** Loads the real service and command into this process, with the simulated clock and lowered limits. */
+export const loadProduct = () => (product ??= buildAndLoad())

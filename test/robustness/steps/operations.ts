@@ -1,0 +1,125 @@
+import { randomUUID } from 'node:crypto'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { ensure } from '../model/invariants.js'
+import { dayMs } from '../model/model.js'
+import { clock } from '../simulation/clock.js'
+import { defineStep, rarely } from './step.js'
+
+/** The number of further steps for which a fault lasts. */
+const anyDuration = fc.nat(3)
+
+export const outage = defineStep({
+  weight: 2,
+  isBlocking: true,
+  args: { duration: fc.integer({ min: 1, max: 3 }), losesResponses: fc.boolean(), hitsAll: rarely },
+  run: async (system, instance, { duration, losesResponses, hitsAll }) => {
+    system.noteFault()
+    for (const target of (hitsAll ? system.instances : [instance]).filter(({ isHealthy }) => isHealthy)) {
+      target.beginOutage(losesResponses)
+      system.faults.set(target, duration)
+    }
+  },
+})
+
+export const crash = defineStep({
+  weight: 2,
+  isBlocking: true,
+  args: { duration: fc.nat(1) },
+  run: async (system, instance, { duration }) => {
+    system.noteFault()
+    await instance.crash()
+    system.model.noteCrash()
+    system.faults.set(instance, duration)
+  },
+})
+
+export const restart = defineStep({
+  weight: 1,
+  isBlocking: true,
+  args: { duration: anyDuration, skipsInboxOnly: rarely, rebuilds: fc.boolean() },
+  run: async (system, instance, { duration, skipsInboxOnly, rebuilds }) => {
+    system.noteFault()
+    await instance.stop()
+    if (rebuilds) {
+      rmSync(join(instance.dataDir, 'derived'), { recursive: true, force: true })
+    }
+    if (!skipsInboxOnly) {
+      await instance.start('inbox-only')
+    }
+    system.faults.set(instance, duration)
+  },
+})
+
+/** Retention runs once a day, so this step also starts a run. No sum of the durations is within an hour of the retention period. */
+export const passDays = defineStep({
+  weight: 3,
+  isBlocking: true,
+  args: { days: fc.constantFrom(1.1, 17, 29.5, 31) },
+  run: async (system, _instance, { days }) => {
+    await system.finishStepsInFlight()
+    clock.skip(days * dayMs)
+    system.model.applyRetention()
+    await clock.sleep()
+  },
+})
+
+export const bootWithWrongClock = defineStep({
+  weight: 1,
+  isBlocking: true,
+  args: {},
+  run: async (system, instance) => {
+    await restart.run(system, instance, { duration: 0, skipsInboxOnly: true, rebuilds: false })
+    await system.finishStepsInFlight()
+    await instance.start('serving', 730 * dayMs)
+    await clock.sleep(3_000)
+    await instance.stop()
+  },
+})
+
+export const backUp = defineStep({
+  weight: 1,
+  isBlocking: true,
+  isSqliteOnly: true,
+  args: {},
+  run: async (system, instance) => {
+    const backup = { directory: join(system.directory, randomUUID()), snapshot: system.model.takeSnapshot(), checkpoint: system.checkpoint }
+    const { code, stderr } = await instance.runCommand('backup', backup.directory)
+    ensure('finishes', code === 0, `The backup failed: ${stderr}`)
+    system.backup = backup
+  },
+})
+
+export const restore = defineStep({
+  weight: 2,
+  isBlocking: true,
+  isSqliteOnly: true,
+  args: { afterCrash: fc.boolean() },
+  run: async (system, instance, { afterCrash }) => {
+    const { backup, model } = system
+    if (!backup) {
+      return backUp.run(system, instance, {})
+    }
+    system.noteFault()
+    if (afterCrash) {
+      await crash.run(system, instance, { duration: 0 })
+    } else if (instance.mode === 'serving') {
+      await instance.stop()
+    }
+    await system.finishStepsInFlight()
+    const { code, stderr } = await instance.runCommand(
+      'restore',
+      backup.directory,
+      '--reason',
+      'drill',
+      '--move-to',
+      join(system.directory, randomUUID()),
+    )
+    ensure('finishes', code === 0, `The restore failed: ${stderr}`)
+    system.log('  restored')
+    model.restore(backup.snapshot, system.inInbox)
+    system.checkpoint = backup.checkpoint
+    system.faults.set(instance, 0)
+  },
+})

@@ -1,0 +1,168 @@
+import fc from 'fast-check'
+import { describeCallback, isGift, type Callback } from '../model/callback.js'
+import { ensure } from '../model/invariants.js'
+import type { Instance } from '../simulation/instance.js'
+import type { SentCommand, System } from '../system.js'
+import { anyPerson, anyRoom, defineStep, pick, rarely } from './step.js'
+
+const changes = ['handOver', 'handOver', 'seat', 'rename'] as const
+type Change = (typeof changes)[number] | 'destroy' | 'reopen'
+
+/** Changes a room at the vendor, and opens the room first if necessary. */
+const changeRoom = ({ vendor }: System, roomId: string, change: Change, account: string): (Callback | undefined)[] => {
+  const open = (): Callback => vendor.create(roomId, /^live_(.*)/.exec(roomId)?.[1] ?? account)
+  const room = vendor.openRooms.get(roomId)
+  if (!room) {
+    return change === 'destroy' ? [] : [open()]
+  }
+  const actions = {
+    handOver: () => [vendor.handOver(room, account)],
+    seat: () => [vendor.seat(room, room.guest === account ? undefined : account)],
+    rename: () => [vendor.rename(room, `duet with ${account}`)],
+    destroy: () => [vendor.destroy(room)],
+    reopen: () => [vendor.destroy(room), open()],
+  }
+  return actions[change]()
+}
+
+/** A lost callback becomes a late one if `resend` or `importLog` draws it. */
+const report = async (system: System, instance: Instance, callbacks: readonly (Callback | undefined)[], isLost = false): Promise<void> => {
+  for (const callback of callbacks.filter((item) => item !== undefined)) {
+    if (isLost) {
+      system.log(`  ${describeCallback(callback)}: lost`)
+    } else {
+      await system.deliver(callback, instance)
+    }
+  }
+}
+
+export const broadcast = defineStep({
+  weight: 4,
+  args: {
+    room: anyRoom,
+    host: anyPerson,
+    events: fc.array(fc.tuple(fc.constantFrom(...changes), anyPerson), { maxLength: 4 }),
+    staysOpen: rarely,
+  },
+  run: async (system, instance, { room, host, events, staysOpen }) => {
+    const roomId = system.toRoomId(room)
+    const script = [['reopen', host], ...events, ['destroy', host]] as const
+    for (const [change, person] of staysOpen ? script.slice(0, -1) : script) {
+      await report(system, instance, changeRoom(system, roomId, change, system.people[person]))
+    }
+  },
+})
+
+export const act = defineStep({
+  weight: 5,
+  args: {
+    room: anyRoom,
+    change: fc.constantFrom(...changes, 'destroy', 'destroy', 'reopen', 'reopen'),
+    person: anyPerson,
+    isLost: fc.boolean(),
+  },
+  run: (system, instance, { room, change, person, isLost }) =>
+    report(system, instance, changeRoom(system, system.toRoomId(room), change, system.people[person]), isLost),
+})
+
+export const gift = defineStep({
+  weight: 2,
+  args: {},
+  run: (system, instance) => system.deliver(system.vendor.sendGift('hall'), instance),
+})
+
+export const listRepeatable = ({ vendor }: System): Callback[] => vendor.callbacks.filter((callback) => !isGift(callback))
+
+export const resend = defineStep({
+  weight: 3,
+  args: { indexes: fc.array(fc.nat(99), { minLength: 1, maxLength: 4 }) },
+  run: (system, instance, { indexes }) =>
+    report(
+      system,
+      instance,
+      indexes.map((index) => pick(listRepeatable(system), index)),
+    ),
+})
+
+export const importLog = defineStep({
+  weight: 2,
+  args: { includesLost: rarely },
+  run: async (system, instance, { includesLost }) => {
+    const { model } = system
+    const callbacks = listRepeatable(system).filter(({ sentAt }) => includesLost || sentAt.length > 0)
+    if (callbacks.length === 0 || instance.mode !== 'serving') {
+      return
+    }
+    callbacks.forEach((callback) => model.noteSending(callback))
+    const { status } = await system.call(instance, 'POST', '/v1/callbacks/import', {
+      lines: callbacks.map(({ body }) => JSON.stringify(body)),
+    })
+    callbacks.forEach((callback) => model.noteSending(callback))
+    if (status === 200) {
+      callbacks.forEach((callback) => model.noteAcknowledged(callback, true))
+    }
+  },
+})
+
+/** The vendor does not see the key, so commands for one room take turns. Each write then belongs to the command in flight. */
+const sendCommand = (system: System, instance: Instance, sent: SentCommand, isLost: boolean): Promise<void> =>
+  system.mutex.runExclusive(sent.roomId, async () => {
+    const [method, path, body] = sent.request
+    const writes: (Callback | undefined)[] = []
+    const onWrite = (roomId: string, callback?: Callback) => roomId === sent.roomId && writes.push(callback)
+    system.vendor.on('write', onWrite)
+    await system.call(instance, method, path, body, { 'Idempotency-Key': sent.key })
+    system.vendor.off('write', onWrite)
+    ensure('oneWritePerKey', writes.length <= (sent.hasReachedVendor ? 0 : 1), `${method} ${path} reached the vendor again`)
+    if (!sent.hasReachedVendor) {
+      system.model.noteRequest(sent.request)
+    }
+    sent.hasReachedVendor ||= writes.length > 0
+    await report(system, instance, writes, isLost)
+  })
+
+export const command = defineStep({
+  weight: 3,
+  args: { room: anyRoom, destroys: fc.boolean(), person: anyPerson, isLost: rarely },
+  run: async (system, instance, { room, destroys, person, isLost }) => {
+    const roomId = system.toRoomId(room)
+    const account = system.people[person]
+    let request: SentCommand['request'] = ['POST', '/v1/rooms', { roomId, owner: account, seatTemplate: 'VideoDynamicGrid9Seats' }]
+    if (destroys) {
+      request = ['DELETE', `/v1/rooms/${roomId}`]
+    } else if (system.vendor.openRooms.has(roomId)) {
+      request = ['PUT', `/v1/rooms/${roomId}/owner`, { newOwner: account }]
+    }
+    const sent = { key: `key-${system.commands.length}`, roomId, request, hasReachedVendor: false }
+    system.commands.push(sent)
+    await sendCommand(system, instance, sent, isLost)
+  },
+})
+
+export const retryCommands = defineStep({
+  weight: 2,
+  args: {},
+  run: async (system, instance) => {
+    await Promise.all(system.commands.map((sent) => sendCommand(system, instance, sent, false)))
+  },
+})
+
+export const reconcile = defineStep({
+  weight: 2,
+  args: {},
+  run: async (system, instance) => {
+    const { model, vendor } = system
+    for (const roomId of ['hall', 'own', 'stage'].map((room) => system.toRoomId(room))) {
+      const endedCreates = model
+        .listRoomCallbacks(roomId)
+        .filter(({ type, life, status }) => type === 'RoomCreated' && life.endedAt < Infinity && status === 'recorded')
+      const changeCount = vendor.callbacks.length
+      const { status } = await system.call(instance, 'POST', `/v1/rooms/${roomId}/reconcile`)
+      const { body } = await instance.call('GET', `/v1/rooms/${roomId}`)
+      if (status === 200 && body?.status === 'active' && vendor.callbacks.length === changeCount) {
+        const isStale = endedCreates.some(({ time }) => time === Date.parse(body.createdAt))
+        ensure('figuresAreTrue', !isStale, `A broadcast in ${roomId} that has ended is still open after a reconciliation check`)
+      }
+    }
+  },
+})

@@ -1,0 +1,170 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { signCallback } from '#live-engine/wire'
+import { KeyedMutex } from '#async'
+import { buildSignedQuery } from '../support/signed-query.js'
+import { buildTestSettings, token, writeKey } from '../support/test-settings.js'
+import { openTestStore, realServerUrl, type TestStore } from '../support/test-store.js'
+import { describeCallback, isGift, type Callback } from './model/callback.js'
+import { ensure } from './model/invariants.js'
+import { Model, retentionDays, type Snapshot } from './model/model.js'
+import { clock } from './simulation/clock.js'
+import { Instance } from './simulation/instance.js'
+import { loadProduct } from './simulation/product.js'
+import { giftCommand, Vendor } from './simulation/vendor.js'
+
+export type Engine = 'sqlite' | 'eventstoredb'
+
+export interface SentCommand {
+  readonly key: string
+  readonly roomId: string
+  readonly request: readonly [method: string, path: string, body?: object]
+  hasReachedVendor: boolean
+}
+
+/** Everything that exists during one lifetime: the deployment, the vendor, the model, and what the clients remember. */
+export class System {
+  readonly vendor = new Vendor()
+  readonly model: Model
+  readonly instances: Instance[] = []
+  readonly settings: Record<string, string> = {}
+  /** An erased person is replaced with a new one. */
+  readonly people = { ann: 'annabelle00', ben: 'benedict00', cy: 'cyrillus00' }
+  /** The steps that later steps overlap. */
+  readonly inFlight: Promise<unknown>[] = []
+  /** How many more steps the fault of each instance lasts. */
+  readonly faults = new Map<Instance, number>()
+  /** The new callbacks that were acknowledged during the current fault. */
+  readonly inInbox = new Set<Callback>()
+  readonly commands: SentCommand[] = []
+  readonly mutex = new KeyedMutex()
+  readonly statesByEtag = new Map<string, unknown>()
+  readonly webhooks = new Map<string, 'unknown' | 'active' | 'removed'>()
+  /** A subscriber's copy of the feed, by the part of the cursor that survives an erasure. */
+  readonly subscriber = { copies: new Map<string, unknown>(), restoreCount: 0, readAt: 0 }
+  backup: { readonly directory: string; readonly snapshot: Snapshot; readonly checkpoint: string | undefined } | undefined
+  /** The latest checkpoint that was seen. Each is checked against the one before. */
+  checkpoint: string | undefined
+  /** When an instance was first down or cut off. */
+  firstFaultAt = Infinity
+  directory = ''
+  apiKey = ''
+  store: TestStore | undefined
+  readonly #cleanup = new AsyncDisposableStack()
+
+  constructor(
+    readonly engine: Engine,
+    private readonly trace: string[],
+  ) {
+    this.model = new Model(this.vendor.callbacks, clock.now, engine === 'sqlite')
+    this.vendor.on('read', (roomId, response) => this.model.noteVendorRead(roomId, response))
+  }
+
+  async start(): Promise<void> {
+    await loadProduct()
+    const isShared = this.engine === 'eventstoredb'
+    this.directory = this.#cleanup.adopt(await mkdtemp(join(tmpdir(), 'room-ledger-')), (path) => rm(path, { recursive: true }))
+    this.#cleanup.use(clock.start(isShared && realServerUrl ? 10 : 1))
+    await this.#cleanup.use(this.vendor).listen()
+    this.apiKey = (await writeKey(this.directory)).secret
+    Object.assign(this.settings, buildTestSettings(this.directory, this.vendor.url), {
+      LOG_LEVEL: 'warn',
+      LIVE_CALLBACK_KEEP: giftCommand,
+      LIVE_RECORD_ON_AIR: 'true',
+      CONFIRMATION_TIMEOUT_MS: '2000',
+      DELIVERY_ALLOW: '127.0.0.1',
+    })
+    if (isShared) {
+      this.store = this.#cleanup.adopt(await openTestStore(this.directory, this.engine), (store) => store.close())
+      Object.assign(this.settings, this.store.env, { EVENT_STORE_PREFIX: `t${randomBytes(6).toString('hex')}` })
+    }
+    for (const name of isShared ? ['a', 'b'] : ['a']) {
+      const log = (line: string): void => {
+        const { msg, err } = JSON.parse(line)
+        this.log(`    ${name} logs: ${msg} ${err?.message ?? ''}`)
+      }
+      const instance = new Instance({ dataDir: join(this.directory, name), apiKey: this.apiKey, settings: this.settings, log })
+      this.instances.push(this.#cleanup.adopt(instance, () => instance.stop()))
+      await instance.start()
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#cleanup.disposeAsync()
+  }
+
+  /** Adds a line to the trace that a failure prints. */
+  log(line: string): void {
+    this.trace.push(`${new Date(clock.now()).toISOString().slice(5, -1)} ${line}`)
+  }
+
+  /** Takes effect for each instance at its next start. */
+  enableRetention(scope: 'rooms' | 'all'): void {
+    Object.assign(this.settings, { RETENTION_DAYS: String(retentionDays), RETENTION_SCOPE: scope })
+    this.model.retentionScope = scope
+    this.model.applyRetention()
+  }
+
+  /** The room `own` is named after Ann, so erasing her renames it. */
+  toRoomId(room: string): string {
+    return room === 'own' ? `live_${this.people.ann}` : room
+  }
+
+  noteFault(): void {
+    this.firstFaultAt = Math.min(this.firstFaultAt, clock.now())
+  }
+
+  /** Sends a step's request, and adds it to the trace. */
+  async call(instance: Instance, ...request: Parameters<Instance['call']>) {
+    const response = await instance.call(...request)
+    const summary = `${request[0]} ${request[1]}: ${response.status} ${response.body?.detail ?? ''}`
+    this.log(`  ${summary}`)
+    ensure('finishes', response.status !== 400 && response.status !== 500, summary)
+    return response
+  }
+
+  /** Delivers a callback as a load balancer would: to the other instance if the preferred one does not take it. */
+  async deliver(callback: Callback, preferred: Instance): Promise<void> {
+    const isNew = callback.status === 'absent'
+    callback.sentAt.push(clock.now())
+    const candidates = [...new Set([preferred, ...this.instances])].filter(({ mode }) => mode !== 'down')
+    // A repeated gift would be another gift.
+    for (const instance of isGift(callback) ? candidates.slice(0, 1) : candidates) {
+      const RequestTime = String(Math.floor(clock.now() / 1000))
+      const query = buildSignedQuery({
+        CallbackCommand: callback.body.CallbackCommand,
+        RequestTime,
+        Sign: signCallback(token, RequestTime),
+      })
+      const wasHealthy = instance.isHealthy
+      this.model.noteSending(callback)
+      const { status, headers } = await instance.call('POST', `/callbacks/live?${query}`, callback.body)
+      this.model.noteSending(callback)
+      const isInStore = 'ledger-position' in headers
+      this.log(`  ${describeCallback(callback)}: ${status}${isInStore ? ', in the store' : ''}`)
+      if (status === 200) {
+        this.model.noteAcknowledged(callback, isInStore)
+        if (isNew && !wasHealthy && this.faults.has(instance) && !isGift(callback) && callback.time > this.model.cutoff) {
+          this.inInbox.add(callback)
+        }
+        return
+      }
+      callback.sentAt.push(clock.now())
+    }
+  }
+
+  async finishStepsInFlight(): Promise<void> {
+    await Promise.all(this.inFlight.splice(0))
+  }
+
+  async endFault(instance: Instance): Promise<void> {
+    this.log('  the fault ends')
+    this.faults.delete(instance)
+    this.inInbox.clear()
+    // A server recognizes a repeated event ID only while the ID is in its cache.
+    this.store?.double?.log.forgetIds()
+    await instance.recover()
+  }
+}
