@@ -9,6 +9,7 @@ import { BroadcastsModule } from './broadcasts/broadcasts.module.js'
 import type { CallbackGateway } from './callbacks/callback-gateway.js'
 import { CallbackGatewayModule } from './callbacks/callback-gateway.module.js'
 import { CallbacksModule } from './callbacks/callbacks.module.js'
+import { CoverageModule } from './coverage/coverage.module.js'
 import { DeliveriesModule } from './deliveries/deliveries.module.js'
 import { ErasureModule } from './erasure/erasure.module.js'
 import { FeedModule } from './feed/feed.module.js'
@@ -26,6 +27,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
     CallbacksModule,
     BroadcastsModule,
     OnAirModule,
+    CoverageModule,
     FeedModule,
     DeliveriesModule,
     AuditModule,

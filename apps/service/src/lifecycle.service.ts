@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
 import type { CallbackReceiver, RetentionService, Reconciler } from '#ledger'
+import { Coverage } from '#ledger/coverage'
 import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
@@ -58,6 +59,7 @@ export class LifecycleService {
     private readonly erasureService: ErasureService,
     private readonly erasureSync: ErasureSync,
     private readonly deliveries: DeliveriesService,
+    private readonly coverage: Coverage,
     private readonly gateway: CallbackGateway,
     private readonly projectionWatchdog: ProjectionWatchdog,
     private readonly readModelMonitor: ReadModelMonitor,
@@ -83,13 +85,15 @@ export class LifecycleService {
       // 3. Register the backends that callbacks are forwarded to, so that they do not miss the first callback.
       await runStep(() => this.deliveries.registerForwardTargets())
 
-      // 4. Record callbacks in the store, beginning with those in the inbox.
+      // 4. Record callbacks in the store, beginning with those in the inbox. Coverage looks first, because a restore did not lose those.
+      await this.coverage.sync()
       this.gateway.intake.start(this.receiver)
       await withTimeout(startupDrainTimeoutMs, () => this.gateway.intake.flush()).catch(() => undefined)
 
       // 5. Accept all requests.
       const url = await http.listen()
       this.publicUrl.setListeningUrl(url)
+      await this.coverage.start()
 
       // 6. Start the background jobs.
       this.gateway.receivedLog.start()
@@ -142,8 +146,8 @@ export class LifecycleService {
     this.erasureSync.stop()
     this.gateway.receivedLog.stop()
 
-    // 5. Sign a final checkpoint, now that nothing else is written.
-    await finishBy(deadlinesMs.checkpoint, this.checkpointSigner.stop())
+    // 5. Report the stop and sign a final checkpoint, now that nothing else is written.
+    await finishBy(deadlinesMs.checkpoint, Promise.all([this.coverage.stop(), this.checkpointSigner.stop()]))
 
     // 6. Close the vendor client, the read models, and the store.
     await finishBy(deadlinesMs.close, Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()]))

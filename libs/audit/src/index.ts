@@ -42,3 +42,4 @@ export {
 } from './restores/scan-log.js'
 export * from './verify/index.js'
 export { getBucketUrl } from './checkpoints/sinks/s3-storage.js'
+export { replaceFileAtomically } from './replace-file.js'

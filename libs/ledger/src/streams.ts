@@ -16,6 +16,14 @@ export const legalHoldsStream = 'legalHolds'
 /** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
 
+/** When each instance started and stopped, and the gaps that it observed. */
+export const coverageStream = 'coverage'
+/** The periodic reports of the running instances. The name has no dash, so EventStoreDB writes no category link for each. */
+export const heartbeatStream = 'instances'
+
+/** Returns true for the streams that a service writes even if nobody uses it. */
+export const isCoverageStream = (stream: string): boolean => stream === coverageStream || stream === heartbeatStream
+
 /** The streams that contain callbacks. */
 export const callbackStreams = [roomStreamPrefix, onAirStreamPrefix, quarantinePrefix, keptCallbackStreamPrefix] as const
 

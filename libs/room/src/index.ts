@@ -61,3 +61,5 @@ export * from './expired-lives.js'
 export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'
 export { getForwardingKey } from './forwarding-key.js'
 export { getOnAirRetryKey } from './on-air/retry-key.js'
+// The periods in which callbacks may have been missed.
+export * from './coverage.js'

@@ -23,6 +23,7 @@ const callbackRoutes = /^\/callbacks\/live(\/:pathSecret)?$/
 /** The scope that each other route needs. Every new route must match a pattern here. `or` means that either scope is enough. */
 const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
   ['admin or audit:read', /GET|HEAD/i, /^\/v1\/erasures\b/],
+  ['rooms:read or audit:read', /GET|HEAD/i, /^\/v1\/coverage$/],
   ['admin or audit:hold', /POST/i, /^\/v1\/legal-holds\b/],
   ['admin or audit:hold or audit:read', /./, /^\/v1\/legal-holds$/],
   ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|status|vendor)\b|\/reconcile$/],

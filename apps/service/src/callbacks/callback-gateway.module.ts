@@ -1,4 +1,5 @@
 import { Module, type DynamicModule, type InjectionToken, type Provider } from '@nestjs/common'
+import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
 import { INBOX_FORWARDERS } from '../deliveries/tokens.js'
 import { BeforeHookService } from './before-hook.service.js'
@@ -21,6 +22,7 @@ export class CallbackGatewayModule {
       expose(INBOX_FORWARDERS, 'forwarders'),
       expose(BeforeHookService, 'beforeHooks'),
       expose(ReceivedCallbackLog, 'receivedLog'),
+      expose(RunTracker, 'runTracker'),
       expose(CallbackMonitor, 'monitor'),
       expose(CallbackAuth, 'auth'),
     ]

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { BeforeHookRelay, InboxForwarder } from '#feed/deliveries'
+import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, type DrainedCallback, type Inbox } from '#ledger/inbox'
 import { createCallbackReader, type CallbackReader } from '#live-engine'
 import type { Logger, Settings } from '#platform'
@@ -20,6 +21,7 @@ export class CallbackGateway {
   readonly forwarders: readonly InboxForwarder[]
   readonly beforeHooks: BeforeHookService
   readonly receivedLog: ReceivedCallbackLog
+  readonly runTracker: RunTracker
   readonly monitor: CallbackMonitor
   readonly auth: CallbackAuth
   private finishing: Promise<unknown> | undefined
@@ -40,7 +42,8 @@ export class CallbackGateway {
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))
-    this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox)
+    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), logger })
+    this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox, this.runTracker)
     this.auth = new CallbackAuth(settings, rootLogger, this.monitor)
     registerInboxGauges(inbox, settings)
   }

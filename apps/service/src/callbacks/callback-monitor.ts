@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify'
+import type { RunTracker } from '#ledger/coverage'
 import type { Inbox } from '#ledger/inbox'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
 import { registerCounter, registerHistogram, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
@@ -59,6 +60,7 @@ export class CallbackMonitor {
     private readonly arrivals: ReceivedCallbackLog,
     private readonly clock: Clock,
     private readonly inbox: Inbox,
+    private readonly runTracker: RunTracker,
   ) {
     // Prometheus sees a counter's first increment only if it has scraped the zero before.
     callbacksTotal.inc({ result: 'refused' }, 0)
@@ -94,6 +96,10 @@ export class CallbackMonitor {
   /** Records a rejected callback. The error message is safe to log and show to administrators, because it never contains a secret. */
   recordRejected({ status, message: reason }: Problem, { ip: sender, query }: FastifyRequest): void {
     callbacksTotal.inc({ result: status < 500 ? 'refused' : 'failed' })
+    // Only a verified sender can get a 5xx response, so nobody else can cause a coverage gap.
+    if (status >= 500) {
+      this.runTracker.recordRejection()
+    }
     const [, commandParameter] = Object.entries(query as object).find(([name]) => name.toLowerCase() === 'callbackcommand') ?? []
     const command = String(commandParameter ?? '').slice(0, maxCommandLength) || undefined
     this.rejections.push({ at: new Date().toISOString(), status, reason, command, sender })

@@ -22,6 +22,7 @@ const unrelatedPaths = [
   '/v1/audit/public-keys',
   '/v1/audit/restores',
   '/v1/consumers/*',
+  '/v1/coverage',
   '/v1/erasures/*',
   '/v1/forwards',
   '/v1/keys',

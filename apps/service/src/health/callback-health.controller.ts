@@ -1,5 +1,6 @@
 import { Controller, Get } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { RunTracker } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { Public, RouteFlags, withTimeout } from '#platform'
 import { callbacksUnavailableProblem } from '../callbacks/callback-responses.js'
@@ -16,6 +17,7 @@ export class CallbackHealthController {
 
   constructor(
     private readonly inbox: Inbox,
+    private readonly runTracker: RunTracker,
     private readonly storeCheck: StoreHealthCheck,
   ) {}
 
@@ -30,6 +32,8 @@ export class CallbackHealthController {
     if (inboxProblem !== undefined) {
       const storeHealth = await withTimeout(storeTimeoutMs, this.checkStore).catch(() => undefined)
       if (!storeHealth?.ok) {
+        // A proxy that sees this response turns callbacks away before they reach the service.
+        this.runTracker.recordRejection()
         throw callbacksUnavailableProblem(inboxProblem, 'not-ready')
       }
     }

@@ -55,6 +55,7 @@ export const createServicePort = async (
     gateway,
     listen: async () => {
       closeExtraSockets ??= await listen(standby, settings.port, settings.host)
+      await gateway.runTracker.open()
       const { address, port } = standby.server.address() as AddressInfo
       return getLocalUrl(address, port)
     },
@@ -68,6 +69,7 @@ export const createServicePort = async (
     },
     close: async (timeoutMs) => {
       await closingNotice.post()
+      await gateway.runTracker.close()
       // Accept the connections that are waiting in the operating system. Only the second wait is certain to follow a poll for them.
       await nextIteration()
       await nextIteration()

@@ -85,6 +85,7 @@ export const registerStandbyRoutes = async (
     }
     const inboxProblem = gateway.inbox.findProblem()
     if (inboxProblem !== undefined) {
+      gateway.runTracker.recordRejection()
       throw callbacksUnavailableProblem(inboxProblem, 'not-ready')
     }
     return { status: 'ok' }

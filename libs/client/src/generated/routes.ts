@@ -29,6 +29,7 @@ export const routes = {
   sumBroadcasts: { method: 'get', path: '/v1/broadcasts/summary', mediaTypes: ['application/json', 'text/csv'], field: 'items' },
   getBroadcastSeries: { method: 'get', path: '/v1/broadcasts/series', field: 'items' },
   listOnAir: { method: 'get', path: '/v1/rooms/{roomId}/on-air', field: 'items' },
+  listCoverageGaps: { method: 'get', path: '/v1/coverage', field: 'since' },
   listEvents: { method: 'get', path: '/v1/events', field: 'events' },
   streamEvents: { method: 'get', path: '/v1/events/stream', isStream: true, mediaTypes: ['text/event-stream'] },
   listConsumers: { method: 'get', path: '/v1/consumers', field: 'items' },

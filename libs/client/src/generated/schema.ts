@@ -455,6 +455,26 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/coverage': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List the periods in which callbacks may have been missed, oldest first
+     * @description Coverage says when the ledger could receive callbacks. It says nothing about the vendor or the network in between.
+     */
+    get: operations['listCoverageGaps']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/events': {
     parameters: {
       query?: never
@@ -2860,6 +2880,25 @@ export interface components {
       eventId: string
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
+    }
+    /** @description A period in which callbacks may have been missed. */
+    CoverageGap: {
+      from: string
+      /** @description Null while the gap continues. */
+      to: string | null
+      /** @enum {string} */
+      cause: 'not-running' | 'rejecting' | 'restored' | 'instance-silent'
+      /** @description Present if the gap began with an orderly shutdown. */
+      cleanStop?: boolean
+    }
+    CoveragePage: {
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered.
+       */
+      since: string | null
+      items: components['schemas']['CoverageGap'][]
+      nextCursor: string | null
     }
     ForwardsItem: {
       name: string
@@ -6740,6 +6779,62 @@ export interface operations {
       404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listCoverageGaps: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "since": "2026-03-26T17:29:16.000Z",
+           *       "items": [
+           *         {
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "cause": "not-running"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['CoveragePage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

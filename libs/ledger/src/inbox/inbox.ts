@@ -197,6 +197,12 @@ export class Inbox {
 
   async close(): Promise<void> {
     await this.batch?.committed.catch(() => undefined)
+    if (!this.isClosed && this.hasBacklog) {
+      this.options.logger.warn(
+        this.backlog,
+        `Stopping with a backlog in the inbox (callbacks waiting: ${this.backlog.waiting}). Keep DATA_DIR: they are recorded when the service starts with it again`,
+      )
+    }
     this.isClosed = true
     this.closeFile()
     this.lock[Symbol.dispose]()

@@ -6,9 +6,12 @@ import { checkpointStreamName } from '#audit'
 import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/verify'
 import { emptiedEventType, fieldChecks, findMetadataDefect, perRoomStreamPrefixes } from '#room'
 import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
+import { gapShape, heartbeatShape, runShape } from '../coverage/instance-file.js'
 import {
   accessEventType,
   accessLogStream,
+  coverageStream,
+  heartbeatStream,
   keptCallbackStreamPrefix,
   erasuresStream,
   expiredRoomStreamPrefix,
@@ -140,6 +143,8 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     }),
     resumedErasures: unaudited({ ErasureResumed: ofErasure }),
     retentionBatches: unaudited({ RetentionBatchFinished: ofErasure }),
+    [coverageStream]: unaudited({ RunReported: runShape, GapObserved: gapShape, ReportsRequested: {} }),
+    [heartbeatStream]: unaudited({ RunContinued: heartbeatShape }),
     imports: unaudited({ CallbacksImported: {} }),
     drift: unaudited({
       DriftHeld: { missing: isNumber, looked: isNumber, roomIds: arrayOf(isString) },
@@ -161,8 +166,8 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
 /** The names and prefixes of the streams that the ledger writes, except room and on-air streams. */
 export const nonRoomStreams: readonly string[] = [...streamFormats.keys(), 'rewrittenEvents']
 
-/** These streams can be long, and the ledger's state depends on their last event at most. */
-const historyStreams: readonly string[] = [accessLogStream, checkpointStreamName, 'imports', 'projectionDeployments']
+/** These streams can be long, and the ledger's state depends on their last events at most. */
+const historyStreams: readonly string[] = [accessLogStream, checkpointStreamName, heartbeatStream, 'imports', 'projectionDeployments']
 
 /** The streams that hold the ledger's own state, such as its erasures, legal holds, keys, and webhooks. */
 export const stateStreams = nonRoomStreams.filter((name) => !name.endsWith('-') && !historyStreams.includes(name))

@@ -1,0 +1,148 @@
+// Derives the periods in which callbacks may have been missed from what the instances reported. Numeric times are Unix milliseconds.
+
+export type CoverageCause = 'not-running' | 'rejecting' | 'restored' | 'instance-silent'
+
+/** A period in which callbacks may have been missed. */
+export interface CoverageGap {
+  readonly from: string
+  /** Null while the gap continues. */
+  readonly to: string | null
+  readonly cause: CoverageCause
+  /** Present if the gap began with an orderly shutdown. */
+  readonly cleanStop?: true
+}
+
+/** The period `[from, to)`. Either end may be infinite. */
+export type TimeSpan = { readonly from: number; readonly to: number }
+
+/** A `CoverageGap` in the form that is stored and calculated with. */
+export type GapSpan = TimeSpan & { readonly cause: CoverageCause; readonly cleanStop?: true }
+
+/** A period in which one process accepted callbacks without interruption. */
+export type InstanceRun = {
+  readonly id: string
+  /** Identifies the data directory, and therefore the inbox. It outlasts a restart. */
+  readonly instance: string
+  readonly host: string
+  readonly startedAt: number
+  /** The last moment at which the process is known to have accepted callbacks. */
+  readonly until: number
+  /** When the oldest callback in the inbox was received. Absent if the inbox was empty. */
+  readonly waitingSince?: number | undefined
+  /** Whether the run ended with an orderly shutdown. Absent until the run is known to have ended. */
+  readonly cleanStop?: boolean | undefined
+  /** When the instance was asked for a report that it has not made yet. */
+  readonly askedAt?: number | undefined
+}
+
+export interface CoverageRecords {
+  /** In the order in which they were first recorded. */
+  readonly runs: readonly InstanceRun[]
+  /** The gaps that an instance observed directly: rejections and restores. */
+  readonly observedGaps: readonly GapSpan[]
+  /** The instances whose inboxes need no report, such as the reader's own. */
+  readonly isLocal: (instance: string) => boolean
+  /** When the records were read. */
+  readonly now: number
+}
+
+/** Under a minute, because a gap begins at the last report. Not much less, because each report stays in the store. */
+export const reportIntervalMs = 50_000
+export const reportRequestTimeoutMs = 5_000
+const silentAfterMs = reportIntervalMs + 20_000
+const goneAfterMs = 24 * 3_600_000
+/** A crash also loses the callbacks that were in flight. */
+const inFlightMs = 2_000
+const briefRestartMs = 60_000
+
+/** Returns the latest run of each instance. */
+export const selectLatestRuns = <Run extends InstanceRun>(runs: readonly Run[]): readonly Run[] => [
+  ...new Map(runs.map((run) => [run.instance, run])).values(),
+]
+
+/** Returns true if the run ended in a way that cannot have left a callback in the inbox. */
+export const hasStoppedDrained = (run: InstanceRun): boolean => run.cleanStop === true && run.waitingSince === undefined
+
+export const isInstanceGone = (run: InstanceRun, now: number): boolean => now >= run.until + goneAfterMs
+
+const isReporting = ({ cleanStop, until, askedAt = Infinity }: InstanceRun, now: number): boolean =>
+  cleanStop === undefined && now - until < silentAfterMs && now - askedAt < reportRequestTimeoutMs
+
+/** Returns true if the instance, given its latest run, may hold acknowledged callbacks that it is not about to record. */
+export const isInstanceSilent = (run: InstanceRun, now: number): boolean =>
+  isReporting(run, now) ? now - (run.waitingSince ?? now) >= silentAfterMs : !hasStoppedDrained(run)
+
+/** Returns all gaps, oldest first. Gaps with different causes can overlap. */
+export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[] => {
+  const { runs, observedGaps, isLocal, now } = records
+  const restored = mergeSpans(observedGaps.filter(({ cause }) => cause === 'restored'))
+  const rejecting = mergeSpans(observedGaps.filter(({ cause }) => cause === 'rejecting'))
+  const silent = selectLatestRuns(runs)
+    .filter((run) => !isLocal(run.instance) && isInstanceSilent(run, now))
+    .map((run): GapSpan => ({
+      from: run.waitingSince ?? run.until,
+      to: isInstanceGone(run, now) ? run.until + goneAfterMs : Infinity,
+      cause: 'instance-silent',
+    }))
+  // A restore also loses the reports of its period, which does not mean that nothing was running.
+  const notRunning = findUncoveredSpans([...listAcceptingSpans(records), ...restored])
+  return [...notRunning, ...restored, ...rejecting, ...mergeSpans(silent)].sort(
+    (a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'),
+  )
+}
+
+type CoveredSpan = TimeSpan & Pick<InstanceRun, 'cleanStop'>
+
+const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpan[] => {
+  const nextStarts = new Map<string, number>()
+  return runs.toReversed().map((run) => {
+    const nextStart = nextStarts.get(run.instance) ?? Infinity
+    nextStarts.set(run.instance, run.startedAt)
+    if (nextStart === Infinity && isReporting(run, now)) {
+      return { from: run.startedAt, to: Infinity }
+    }
+    const end = run.cleanStop ? run.until : Math.max(run.startedAt, run.until - inFlightMs)
+    // A run that seems to outlast the start of the next one had a wrong clock, and must not cover later outages.
+    return { from: Math.min(run.startedAt, nextStart), to: Math.min(end, nextStart), cleanStop: run.cleanStop }
+  })
+}
+
+const findUncoveredSpans = (covered: readonly CoveredSpan[]): readonly GapSpan[] =>
+  mergeSpans(covered).flatMap(({ to: from, cleanStop }, index, spans): GapSpan[] =>
+    from === Infinity ? [] : [{ from, to: spans[index + 1]?.from ?? Infinity, cause: 'not-running', ...(cleanStop && { cleanStop }) }],
+  )
+
+/** Joins spans that overlap or touch. A joined span has the other fields of the part that ends last. */
+export const mergeSpans = <Span extends TimeSpan>(spans: readonly Span[]): readonly Span[] => {
+  const merged: Span[] = []
+  for (const span of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = merged.at(-1)
+    if (!last || span.from > last.to) {
+      merged.push(span)
+    } else if (span.to > last.to) {
+      merged[merged.length - 1] = { ...span, from: last.from }
+    }
+  }
+  return merged
+}
+
+/** Given the runs in a restored store, returns the time from which callbacks may be lost, or undefined if there are no runs. */
+export const findStartOfLoss = (runs: readonly InstanceRun[]): number | undefined => {
+  const latestRuns = selectLatestRuns(runs)
+  const lastReportAt = Math.max(...latestRuns.map(({ until }) => until))
+  // A backlog was recorded after the backup, although it had been received before.
+  const backlogStarts = latestRuns.flatMap((run) => (isInstanceGone(run, lastReportAt) ? [] : (run.waitingSince ?? [])))
+  return runs.length === 0 ? undefined : Math.min(lastReportAt - inFlightMs, ...backlogStarts)
+}
+
+export const toCoverageGap = (span: GapSpan): CoverageGap => ({
+  ...span,
+  from: new Date(span.from).toISOString(),
+  to: span.to === Infinity ? null : new Date(span.to).toISOString(),
+})
+
+/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
+export const isBriefRestart = ({ from, to, cleanStop }: CoverageGap | GapSpan): boolean =>
+  cleanStop === true && toMs(to) - toMs(from) < briefRestartMs
+
+const toMs = (time: string | number | null): number => (typeof time === 'string' ? Date.parse(time) : (time ?? Infinity))
