@@ -1,0 +1,229 @@
+import type { Logger } from 'pino'
+import { KeyedMutex, PeriodicTask } from '#async'
+import {
+  deriveCoverageGaps,
+  isInstanceGone,
+  isInstanceSilent,
+  reportIntervalMs,
+  toCoverageGap,
+  type CoverageGap,
+  type GapSpan,
+  type InstanceRun,
+  type TimeSpan,
+} from '#room'
+import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
+import { CoverageLog } from './coverage-log.js'
+import { describeUndrainedInstance, findUndrainedInstances, listOtherInstances, toSilentInstance, type SilentInstance } from './other-instances.js'
+import type { RunTracker } from './run-tracker.js'
+
+export interface CoverageDeps {
+  readonly store: EventStore
+  readonly tracker: RunTracker
+  /** Returns Unix milliseconds. */
+  readonly now: () => number
+  readonly logger: Logger
+}
+
+/** The period `[from, to)` in RFC 3339. An absent end is open. */
+export interface CoveragePeriod {
+  readonly from?: string | null | undefined
+  readonly to?: string | null | undefined
+}
+
+export interface CoverageStatement {
+  /** When coverage was first recorded. Earlier time is unknown. */
+  readonly since: string | null
+  readonly gaps: readonly CoverageGap[]
+}
+
+interface DerivedCoverage {
+  readonly since: string | null
+  readonly gaps: readonly GapSpan[]
+  /** The tracker's rejections that `gaps` includes. */
+  readonly rejections: readonly GapSpan[]
+}
+
+const syncIntervalMs = 1_000
+const rejectionReportIntervalMs = 10_000
+
+export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
+  from: from ? Date.parse(from) : -Infinity,
+  to: to ? Date.parse(to) : Infinity,
+})
+
+/** Reports this instance's runs to the store, and says when the ledger as a whole could not receive callbacks. */
+export class Coverage {
+  private readonly log: CoverageLog
+  private readonly isShared: boolean
+  private readonly mutex = new KeyedMutex()
+  private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
+  /** Other instances are judged as of this time, so that an outage of the store does not make them look silent. */
+  private refreshedAt: number | undefined
+  private cache: DerivedCoverage | undefined
+  private hasSyncFailed = false
+
+  constructor(private readonly deps: CoverageDeps) {
+    this.log = new CoverageLog(deps.store, deps.now)
+    this.isShared = isSharedStore(deps.store)
+  }
+
+  start(): Promise<void> {
+    this.syncTask.start()
+    return this.sync()
+  }
+
+  /** Makes the last report. Call it after the port has closed and the drain has stopped. */
+  async stop(): Promise<void> {
+    await this.syncTask.stop()
+    await this.sync()
+  }
+
+  /** Reads the other instances' reports, and makes this instance's report if one is due. A failure is logged, and the next call retries. */
+  sync(): Promise<void> {
+    return this.mutex.runExclusive('sync', async () => {
+      try {
+        if (this.isShared || this.refreshedAt === undefined || this.hasSyncFailed) {
+          await this.refresh()
+          await this.detectRestore()
+        }
+        if (this.isReportDue()) {
+          await this.report()
+        }
+        this.hasSyncFailed = false
+      } catch (err) {
+        if (!this.hasSyncFailed) {
+          this.deps.logger.warn({ err }, 'Coverage cannot be recorded in the store, so it is kept in DATA_DIR until the store is back')
+        }
+        this.hasSyncFailed = true
+      }
+    })
+  }
+
+  /**
+   * Returns the gaps that overlap a period, oldest first, after reading the other instances' latest reports.
+   * @throws StoreUnavailableError
+   */
+  async read(period: CoveragePeriod = {}): Promise<CoverageStatement> {
+    await this.catchUp()
+    return { since: this.since, gaps: this.findGaps(toTimeSpan(period)).map(toCoverageGap) }
+  }
+
+  /** Reads the other instances' latest reports. */
+  async catchUp(): Promise<void> {
+    if (this.isShared) {
+      await this.refresh()
+    }
+  }
+
+  get since(): string | null {
+    return this.derive().since
+  }
+
+  /**
+   * Returns the gaps that overlap a span, oldest first, from memory. The other instances' reports may be a second old.
+   * @throws StoreUnavailableError if the records have never been read
+   */
+  findGaps({ from, to }: TimeSpan): readonly GapSpan[] {
+    return this.derive().gaps.filter((gap) => gap.from < to && gap.to > from)
+  }
+
+  /** Returns the other instances that are known to be silent, and do not count as gone yet. */
+  async listSilentInstances(): Promise<readonly SilentInstance[]> {
+    if (!this.isShared) {
+      return []
+    }
+    await this.refresh()
+    const others = listOtherInstances(this.log, this.deps.tracker.instance)
+    return others.filter((run) => isInstanceSilent(run, this.deps.now())).map(toSilentInstance)
+  }
+
+  /** Gives the other instances up to 5 s to confirm that their inboxes are drained. Returns a sentence about each that does not. */
+  async confirmOtherInboxes(): Promise<readonly string[]> {
+    return this.isShared ? (await findUndrainedInstances(this.log, this.deps.tracker.instance)).map(describeUndrainedInstance) : []
+  }
+
+  private async refresh(): Promise<void> {
+    const startedAt = this.deps.now()
+    await this.log.refresh()
+    this.refreshedAt = startedAt
+    this.cache = undefined
+  }
+
+  private async detectRestore(): Promise<void> {
+    const { tracker, now } = this.deps
+    const { lastReport } = tracker.takeSnapshot()
+    if (lastReport && (this.log.findRun(lastReport.id)?.until ?? -Infinity) < lastReport.until) {
+      // The callbacks in the inbox have survived.
+      const lostUntil = tracker.waitingSince ?? now()
+      const isRecorded = this.log.observedGaps.some(({ cause, to }) => cause === 'restored' && to >= lastReport.until)
+      if (!isRecorded) {
+        await this.log.recordRestore(lostUntil)
+      }
+      tracker.forgetBefore(lostUntil)
+      await this.refresh()
+    }
+  }
+
+  private isReportDue(): boolean {
+    const { tracker } = this.deps
+    const run = tracker.takeSnapshot().runs.at(-1)
+    const reported = run && this.log.findRun(run.id)
+    if (!run || !reported) {
+      return run !== undefined
+    }
+    const intervalMs = tracker.rejections.length > 0 ? rejectionReportIntervalMs : reportIntervalMs
+    const hasBacklogChanged = (reported.waitingSince === undefined) !== (tracker.waitingSince === undefined)
+    const isRequested = reported.seen < this.log.lastRequest
+    return hasBacklogChanged || isRequested || reported.cleanStop !== run.cleanStop || Math.abs(run.until - reported.until) >= intervalMs
+  }
+
+  private async report(): Promise<void> {
+    const { log } = this
+    const { tracker, now } = this.deps
+    const snapshot = tracker.takeSnapshot()
+    const latestRun = snapshot.runs.at(-1)!
+    // A new run asks whether the others are still there. If they are not, the time before its start is a gap.
+    const asksOthers = this.isShared && !log.findRun(latestRun.id) && listOtherInstances(log, tracker.instance).length > 0
+    const seen = asksOthers ? await log.requestReports() : log.lastRequest
+
+    // Rejections come first, so that the store never claims their time as covered.
+    for (const rejection of snapshot.rejections) {
+      await log.recordGap(rejection)
+    }
+    for (const run of snapshot.runs) {
+      if (run === latestRun || log.findRun(run.id)?.cleanStop !== true) {
+        await log.recordRun({ ...run, seen, waitingSince: tracker.waitingSince })
+      }
+    }
+    // Closing the abandoned runs bounds the search for heartbeats at the next startup.
+    for (const run of log.runs) {
+      const isAbandoned = run.cleanStop === undefined && (this.isLocal(run.instance) || isInstanceGone(run, now()))
+      if (isAbandoned && !snapshot.runs.some(({ id }) => id === run.id)) {
+        await log.recordRun({ ...run, cleanStop: false })
+      }
+    }
+    await this.refresh()
+    await tracker.markReported(snapshot)
+  }
+
+  /** Only one process can use a SQLite file, so any other instance in it is a predecessor of this one. */
+  private readonly isLocal = (instance: string): boolean => !this.isShared || instance === this.deps.tracker.instance
+
+  private derive(): DerivedCoverage {
+    if (this.refreshedAt === undefined) {
+      throw new StoreUnavailableError('The coverage records have not been read yet')
+    }
+    if (this.cache?.rejections !== this.deps.tracker.rejections) {
+      const { runs: ownRuns, rejections } = this.deps.tracker.takeSnapshot()
+      const runs = [...new Map<string, InstanceRun>([...this.log.runs, ...ownRuns].map((run) => [run.id, run])).values()]
+      const observedGaps = [...this.log.observedGaps, ...rejections]
+      const firstStart = runs.reduce((first, { startedAt }) => Math.min(first, startedAt), Infinity)
+      this.cache = {
+        since: runs.length === 0 ? null : new Date(firstStart).toISOString(),
+        gaps: deriveCoverageGaps({ runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt }),
+        rejections,
+      }
+    }
+    return this.cache
+  }
+}

@@ -1,0 +1,160 @@
+import { randomBytes } from 'node:crypto'
+import { hostname, uptime } from 'node:os'
+import type { Logger } from 'pino'
+import { KeyedMutex, PeriodicTask } from '#async'
+import { replaceFileAtomically } from '#audit'
+import { mergeSpans, type GapSpan, type InstanceRun } from '#room'
+import type { Inbox } from '../inbox/inbox.js'
+import { getInstancePath, readInstanceFile, type InstanceState } from './instance-file.js'
+
+export interface RunTrackerDeps {
+  readonly dataDir: string
+  readonly inbox: Pick<Inbox, 'backlog'>
+  /** Returns Unix milliseconds. */
+  readonly now: () => number
+  /** Returns monotonic milliseconds. The default, unlike `performance.now()`, includes the time that the machine was suspended. */
+  readonly steadyNow?: () => number
+  readonly logger: Logger
+}
+
+const saveIntervalMs = 10_000
+/** A process that was paused for this long has not accepted callbacks in the meantime. */
+const maxPauseMs = 30_000
+/** A rejected callback was sent up to this long ago, because it may have waited for the store. */
+const rejectionLeadMs = 30_000
+
+const createId = (): string => randomBytes(6).toString('hex')
+
+/** Tracks when this instance accepts callbacks. It uses a file in `DATA_DIR`, so it works without the store, and survives a crash. */
+export class RunTracker {
+  private readonly state: InstanceState
+  private readonly mutex = new KeyedMutex()
+  private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
+  private readonly steadyNow: () => number
+  private lastSteadyTime = 0
+  private hasSaveFailed = false
+  /** True if the clock was behind the previous run when this one began, as on a machine that has not set its clock yet. */
+  private isStartDoubtful = false
+
+  constructor(private readonly deps: RunTrackerDeps) {
+    this.steadyNow = deps.steadyNow ?? (() => uptime() * 1000)
+    this.state = readInstanceFile(deps.dataDir) ?? { instance: createId(), runs: [], rejections: [] }
+    this.updateOpenRun({ cleanStop: false })
+  }
+
+  get instance(): string {
+    return this.state.instance
+  }
+
+  get rejections(): readonly GapSpan[] {
+    return this.state.rejections
+  }
+
+  /** When the oldest callback in the inbox was received. */
+  get waitingSince(): number | undefined {
+    const { oldestReceivedAt } = this.deps.inbox.backlog
+    return oldestReceivedAt === null ? undefined : Date.parse(oldestReceivedAt)
+  }
+
+  /** Call this when the port has opened. */
+  async open(): Promise<void> {
+    if (!this.openRun) {
+      this.beginRun()
+      this.saveTask.start()
+      await this.save()
+    }
+  }
+
+  /** Call this just before the port closes. */
+  async close(): Promise<void> {
+    if (this.openRun) {
+      this.extendRun()
+      this.updateOpenRun({ cleanStop: true })
+      await Promise.all([this.saveTask.stop(), this.save()])
+    }
+  }
+
+  /** Notes that the instance cannot take an authentic callback at this moment. */
+  recordRejection(): void {
+    const now = this.deps.now()
+    const from = Math.max(now - rejectionLeadMs, Math.min(now, this.state.runs.at(-1)?.startedAt ?? now))
+    this.state.rejections = mergeSpans<GapSpan>([...this.state.rejections, { from, to: now + 1, cause: 'rejecting' }])
+  }
+
+  /** Returns the state as of now. */
+  takeSnapshot(): Readonly<InstanceState> {
+    this.extendRun()
+    return { ...this.state }
+  }
+
+  /** Forgets the parts of a snapshot that the store has taken. */
+  async markReported({ runs, rejections }: Readonly<InstanceState>): Promise<void> {
+    const { id, until } = runs.at(-1)!
+    this.state.lastReport = { id, until }
+    this.state.runs = this.state.runs.slice(runs.length - 1)
+    this.state.rejections = this.state.rejections.filter((rejection) => !rejections.includes(rejection))
+    await this.save()
+  }
+
+  /** Gives up the claim to have covered the time before `time`, because the store has lost it. */
+  forgetBefore(time: number): void {
+    this.extendRun()
+    this.state.lastReport = undefined
+    this.state.runs = this.state.runs
+      .filter(({ until }) => until >= time)
+      .map((run) => ({ ...run, id: createId(), startedAt: Math.max(run.startedAt, time) }))
+  }
+
+  /** Never rejects. If the file stays behind, the gap after a crash is only longer. */
+  save(): Promise<void> {
+    const path = getInstancePath(this.deps.dataDir)
+    return this.mutex.runExclusive(path, async () => {
+      try {
+        await replaceFileAtomically(path, JSON.stringify(this.takeSnapshot()))
+        this.hasSaveFailed = false
+      } catch (err) {
+        if (!this.hasSaveFailed) {
+          this.deps.logger.warn({ err, file: path }, `${path} cannot be written. Check its disk and permissions`)
+        }
+        this.hasSaveFailed = true
+      }
+    })
+  }
+
+  private get openRun(): InstanceRun | undefined {
+    const run = this.state.runs.at(-1)
+    return run?.cleanStop === undefined ? run : undefined
+  }
+
+  private beginRun(): void {
+    const now = this.deps.now()
+    this.lastSteadyTime = this.steadyNow()
+    this.isStartDoubtful = this.state.runs.some(({ until }) => until > now)
+    this.state.runs = [...this.state.runs, { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now }]
+  }
+
+  private extendRun(): void {
+    const run = this.openRun
+    if (!run) {
+      return
+    }
+    const now = this.deps.now()
+    const elapsedMs = this.steadyNow() - this.lastSteadyTime
+    this.lastSteadyTime += elapsedMs
+    if (elapsedMs > maxPauseMs) {
+      this.updateOpenRun({ cleanStop: false })
+      this.beginRun()
+      return
+    }
+    // If the clock is corrected, the start moves with it. Otherwise, the run would cover earlier outages, or begin in the future.
+    const jumpMs = Math.round(now - run.until - elapsedMs)
+    const isCorrection = (this.isStartDoubtful && jumpMs > maxPauseMs) || now < run.startedAt
+    this.updateOpenRun({ until: now, startedAt: isCorrection ? run.startedAt + jumpMs : run.startedAt })
+  }
+
+  private updateOpenRun(change: Partial<InstanceRun>): void {
+    if (this.openRun) {
+      this.state.runs = this.state.runs.with(-1, { ...this.openRun, ...change })
+    }
+  }
+}
