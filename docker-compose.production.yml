@@ -28,17 +28,15 @@ services:
       PORT: '3000'
       DATA_DIR: /data
       API_KEYS_FILE: /run/secrets/api-keys.json
-      AUDIT_CHECKPOINT_SINK: ${CONTAINER_SINK:-/checkpoints}
+      AUDIT_CHECKPOINT_SINK: ${AUDIT_CHECKPOINT_SINK:-${CHECKPOINT_DIR:-/checkpoints}}
       # The port is reachable only from this host, so a request from a private IP address comes from the proxy.
       TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
     secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
     ports: ['127.0.0.1:${SERVICE_PORT:-3000}:3000']
     volumes:
       - data:/data
-      # Mounts the sink's directory. Compose cannot tell a directory from a URL, so for an https:// or s3:// sink, add these lines to .env:
-      #   CONTAINER_SINK=${AUDIT_CHECKPOINT_SINK}
-      #   CONTAINER_SINK_VOLUME=checkpoints
-      - ${CONTAINER_SINK_VOLUME:-${AUDIT_CHECKPOINT_SINK:-checkpoints}}:/checkpoints
+      # If the sink is a directory of the host, set CHECKPOINT_DIR to its absolute path. It has the same path in the container.
+      - ${CHECKPOINT_DIR:-checkpoints}:${CHECKPOINT_DIR:-/checkpoints}
     healthcheck:
       test:
         [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]

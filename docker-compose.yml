@@ -5,9 +5,7 @@
 #   docker compose --profile monitoring up --wait     the first setup, plus Prometheus and Grafana
 #
 # Room Ledger has not been tested on the default server image, KurrentDB 26, which is built for AMD64. To use the tested 24.10 series,
-# set this before the first start. Never open an existing volume with an older server.
-#
-#   EVENTSTORE_IMAGE=docker.eventstore.com/eventstore/eventstoredb-ee:24.10.6-x64-8.0-bookworm-slim
+# see docker-compose.eventstoredb-24.yml.
 #
 # ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
 # docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.

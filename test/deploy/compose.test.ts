@@ -134,3 +134,16 @@ describe('the single-node and cluster setups', () => {
     )
   })
 })
+
+if (composeCommand) {
+  it('switches the image, data directory, and key owner of every server with the override file for EventStoreDB 24.10', () => {
+    const defaults = resolveWithCompose(['cluster']).services
+    const { services } = resolveWithCompose(['cluster'], ['docker-compose.yml', 'docker-compose.eventstoredb-24.yml'])
+
+    for (const name of ['eventstoredb', 'node1', 'node2', 'node3']) {
+      const expected = JSON.parse(JSON.stringify(defaults[name]).replaceAll('/var/lib/kurrentdb', '/var/lib/eventstore'))
+      expect(services[name]).toEqual({ ...expected, image: expect.stringContaining('eventstoredb-ee:24.10') })
+    }
+    expect(services['certificates']!.environment['NODE_OWNER']).toBe('1000:1000')
+  })
+}

@@ -83,6 +83,13 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
     expect(getEnv(getContainer(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
   })
 
+  it("the Helm chart renders the guide's example for TKE", async () => {
+    const { Service, Ingress } = renderChart(await readCodeBlock(guide, 'type: NodePort'))
+
+    expect([renderChart().Service.spec.type, Service.spec.type]).toEqual(['ClusterIP', 'NodePort'])
+    expect(await readCodeBlock(guide, 'qcloud_cert_id')).toContain(`generic ${Ingress.spec.tls[0].secretName} `)
+  })
+
   it('the Helm chart renders numbers, including zero, and booleans as strings that the service can parse', () => {
     const env = getEnv(getContainer(renderChart('env: { LIVE_SDK_APP_ID: 1600012345, RECONCILE_RATE: 0, REQUIRE_REASON: false }')))
 

@@ -14,9 +14,10 @@ const documentedEnv = {
   API_KEYS_FILE: 'keys.json',
   AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints',
 }
+const directorySinkEnv = { ...documentedEnv, CHECKPOINT_DIR: '/mnt/checkpoints' }
 
 describe('the production Compose file', () => {
-  const { services } = resolveCompose(['monitoring'], file, documentedEnv)
+  const { services } = resolveCompose(['monitoring'], file, directorySinkEnv)
   const service = services['service']!
 
   it('runs only the service by default, without a sandbox or other dependencies', () => {
@@ -37,7 +38,7 @@ describe('the production Compose file', () => {
   })
 
   it.each(['https://user:password@sink.example.org/ledger', 's3://bucket/ledger'])('passes the sink %s to the service', (url) => {
-    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url, CONTAINER_SINK: url, CONTAINER_SINK_VOLUME: 'checkpoints' }
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url }
     const { environment, mounts } = resolveCompose([], file, env).services['service']!
 
     expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(url)

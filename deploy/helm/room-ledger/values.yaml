@@ -49,12 +49,16 @@ resources:
   requests: { cpu: 500m, memory: 512Mi }
   limits: { memory: 1Gi }
 
+service:
+  # Tencent's default ingress needs NodePort.
+  type: ClusterIP
+
 ingress:
   # Set a host name to create an Ingress.
   host: ''
   className: ''
   annotations: {}
-  # The Secret with the TLS certificate. Default: the ingress controller's certificate.
+  # The Secret with the TLS certificate. Default: the ingress controller's certificate. Tencent's default ingress requires a name.
   tlsSecretName: ''
 
 # For example, a volume for AUDIT_CHECKPOINT_SINK or for backups.

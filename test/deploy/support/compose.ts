@@ -34,14 +34,20 @@ type ComposeVariables = Readonly<Record<string, string>>
 /** Resolves the file with Docker Compose. @throws Error with Compose's message if the file is invalid. */
 export const resolveWithCompose = (
   profiles: readonly string[],
-  file = 'docker-compose.yml',
+  files: string | readonly string[] = 'docker-compose.yml',
   variables: ComposeVariables = {},
 ): ComposeModel => {
   if (!installedCommand) {
     throw new Error('Docker Compose is not installed.')
   }
   // Passing the file name keeps Compose from loading a developer's override file.
-  const args = ['-f', file, '--env-file', '/dev/null', ...profiles.flatMap((profile) => ['--profile', profile]), 'config']
+  const args = [
+    ...[files].flat().flatMap((file) => ['-f', file]),
+    '--env-file',
+    '/dev/null',
+    ...profiles.flatMap((profile) => ['--profile', profile]),
+    'config',
+  ]
   run(installedCommand, [...args, '--quiet'], variables)
   return toModel(JSON.parse(run(installedCommand, [...args, '--format', 'json'], variables)) as RawCompose)
 }
