@@ -1,4 +1,4 @@
-import { Client } from 'undici'
+import { Client, type Dispatcher } from 'undici'
 
 const timeoutMs = 5_000
 
@@ -8,6 +8,13 @@ const timeoutMs = 5_000
  * @throws Error if the proxy does not respond
  */
 export const probeTunnel = async (proxyUrl: string, target: string): Promise<number> => {
+  const { statusCode, socket } = await openTunnel(proxyUrl, target)
+  socket.destroy()
+  return statusCode
+}
+
+/** Requests a tunnel from a proxy. The caller must destroy the socket. */
+export const openTunnel = async (proxyUrl: string, target: string): Promise<Dispatcher.ConnectData> => {
   const { origin, username, password } = new URL(proxyUrl)
   const { protocol, hostname, port } = new URL(target)
   const host = `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`
@@ -15,9 +22,9 @@ export const probeTunnel = async (proxyUrl: string, target: string): Promise<num
   const headers = { host, ...(username && { 'proxy-authorization': `Basic ${credentials}` }) }
   const client = new Client(origin, { connectTimeout: timeoutMs, headersTimeout: timeoutMs })
   try {
-    const { statusCode, socket } = await client.connect({ path: host, headers })
-    socket.on('error', () => undefined).destroy()
-    return statusCode
+    const tunnel = await client.connect({ path: host, headers })
+    tunnel.socket.on('error', () => undefined)
+    return tunnel
   } finally {
     await client.destroy()
   }

@@ -18,7 +18,8 @@ export const checkProxy = async (settings: Settings): Promise<readonly DoctorFin
   return problems.length > 0 ? problems.map((problem) => createErrorFinding('proxy', problem)) : [describeProxy(proxy)]
 }
 
-const listTargets = ({
+/** Lists the HTTP servers that the settings name. */
+export const listTargets = ({
   live,
   audit: { checkpointSink, s3 },
   oidc,

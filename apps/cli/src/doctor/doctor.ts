@@ -3,6 +3,7 @@ import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, t
 import { formatCount, print } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
 import { loadServeSettings, readEnv, readEnvWarnings } from '../settings.js'
+import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkInbox } from './check-inbox.js'
@@ -83,6 +84,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
   yield* await checkProxy(settings)
+  yield* await checkCertificates(settings)
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !isVariableSet(env, 'API_KEYS_FILE'))
