@@ -19,8 +19,11 @@ if (node === process.execPath) {
   // A process with an IPC channel cannot restart itself with the service's flags, so they are passed here.
   const { findMissingFlags } = await import(new URL('node-flags.js', main).href)
   const flags = process.argv[2] === 'serve' ? findMissingFlags() : []
+  // Sockets from systemd follow the three standard streams.
+  const socketCount = process.env.LISTEN_PID === String(process.pid) ? Number(process.env.LISTEN_FDS) || 0 : 0
+  const descriptors = Array.from({ length: 3 + socketCount }, (_, descriptor) => descriptor)
   const child = spawn(node, [...flags, fileURLToPath(main), ...process.argv.slice(2)], {
-    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+    stdio: [...descriptors, 'ipc'],
   })
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) {
     // On Windows, the console signals both processes, and `kill` would end the child without a graceful shutdown.

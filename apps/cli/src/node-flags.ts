@@ -17,7 +17,9 @@ export const restartWithServiceFlags = (): void => {
   const missingFlags = findMissingFlags()
   // A restart would disconnect a debugger or an IPC channel.
   const hasConnection = userOptions().includes('--inspect') || process.channel !== undefined
-  if (missingFlags.length === 0 || hasConnection || process.platform === 'win32') {
+  // It would also close a socket from systemd, so the shipped unit sets the flags itself.
+  const hasInheritedSocket = process.env['LISTEN_PID'] === String(process.pid)
+  if (missingFlags.length === 0 || hasConnection || hasInheritedSocket || process.platform === 'win32') {
     return
   }
   process.execve?.(process.execPath, [process.execPath, ...missingFlags, ...process.execArgv, ...process.argv.slice(1)], process.env)

@@ -43,6 +43,7 @@ describe('loading the settings', () => {
     expect(loadSettings(env)).toEqual({
       host: '127.0.0.1',
       port: 3000,
+      inheritedSockets: [],
       eventStore: { kind: 'sqlite', path: 'data/room-ledger.db' },
       dataDir: 'data',
       sandbox: false,

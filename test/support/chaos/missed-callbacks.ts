@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished } from 'vitest'
-import { startCaddy, type Caddy } from '../caddy.js'
+import { startCaddy } from '../caddy.js'
+import type { TlsProxy } from '../proxy-client.js'
 import { findFreePort } from '../free-port.js'
 import { buildSeatsCallback } from '../on-air-steps.js'
 import { runProgram, type Program } from '../program.js'
@@ -45,7 +46,7 @@ interface SentCallback {
 }
 
 /** Sends an owner change or a seat change. */
-const sendCallback = async (caddy: Caddy, number: number): Promise<SentCallback> => {
+const sendCallback = async (caddy: TlsProxy, number: number): Promise<SentCallback> => {
   const account = `guest-${number}`
   const roomId = `stage-${number % 7}`
   const sentAt = Date.now()

@@ -31,8 +31,10 @@ export type SettingsValidator = (env: Environment, createdLater: readonly string
 export const enterSandboxMode = async (env: Environment, check: SettingsValidator) => {
   const hasKeysFile = isVariableSet(env, 'API_KEYS_FILE')
   const settings = withSandboxDefaults(env)
-  const { dataDir, host, port } = await check(settings, hasKeysFile ? [] : ['API_KEYS_FILE'])
-  await assertFreePort('PORT', host, port)
+  const { dataDir, host, port, inheritedSockets } = await check(settings, hasKeysFile ? [] : ['API_KEYS_FILE'])
+  if (inheritedSockets.length === 0) {
+    await assertFreePort('PORT', host, port)
+  }
   const { string, path, problems } = createSettingsReader(env)
   const sandboxPort = Number(string('SANDBOX_PORT') ?? (port === 3000 ? 3001 : 0))
   const stateFile = path('SANDBOX_STATE_FILE') ?? join(dataDir, 'sandbox.json')

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import { once } from 'node:events'
-import { createServer, type AddressInfo, type ListenOptions } from 'node:net'
-import { assertFreePort, probeListenAddress } from '#platform/settings'
+import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
+import { assertFreePort, probeListenAddress, SettingsError } from '#platform/settings'
 
 /** The maximum number of pending connections per socket. When the queue is full, clients wait for seconds or are refused. */
 const backlog = 4096
@@ -27,14 +27,33 @@ export const listen = async (app: FastifyInstance, port: number, host: string): 
     return async () => undefined
   }
 
-  const httpServer = app.server
-  const boundPort = (httpServer.address() as AddressInfo).port
-  const extraSockets = Array.from({ length: socketCount - 1 }, () =>
-    // These options match those of Node's HTTP server.
-    createServer({ allowHalfOpen: true, noDelay: true }, (connection) => httpServer.emit('connection', connection)),
-  )
+  const boundPort = (app.server.address() as AddressInfo).port
+  const extraSockets = Array.from({ length: socketCount - 1 }, () => createExtraSocket(app))
   await Promise.all(extraSockets.map((socket) => once(socket.listen({ ...options, port: boundPort }), 'listening')))
-  return async () => {
-    await Promise.all(extraSockets.map((socket) => new Promise((resolve) => socket.close(resolve))))
+  return () => closeSockets(extraSockets)
+}
+
+/**
+ * Starts accepting connections on sockets from systemd. They stay open when this process ends, so the kernel holds new requests for the next.
+ * @returns A function that stops accepting connections and waits for the accepted ones to end.
+ * @throws SettingsError if a descriptor is not a TCP socket that can listen.
+ */
+export const listenOnInheritedSockets = async (app: FastifyInstance, descriptors: readonly number[]): Promise<() => Promise<void>> => {
+  await app.ready()
+  const sockets = descriptors.map((_, index) => (index === 0 ? app.server : createExtraSocket(app)))
+  // With a descriptor, Node ignores a backlog in the options and shortens the queue to 511.
+  await Promise.allSettled(sockets.map((socket, index) => once(socket.listen({ fd: descriptors[index] }, backlog), 'listening')))
+  if (!sockets.every((socket) => (socket.address() as AddressInfo | null)?.port)) {
+    await closeSockets(sockets)
+    throw new SettingsError([{ variable: 'LISTEN_FDS', message: 'must pass TCP sockets. Use ListenStream=ADDRESS:PORT and Accept=no' }])
   }
+  return () => closeSockets(sockets)
+}
+
+/** The options match those of Node's HTTP server. */
+const createExtraSocket = ({ server }: FastifyInstance): Server =>
+  createServer({ allowHalfOpen: true, noDelay: true }, (connection) => server.emit('connection', connection))
+
+const closeSockets = async (sockets: readonly Server[]): Promise<void> => {
+  await Promise.all(sockets.map((socket) => new Promise((resolve) => socket.close(resolve))))
 }

@@ -8,7 +8,7 @@ import { createConnectionManager, getLocalUrl } from '#platform'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { registerDiskGauges } from '../health/disk.metrics.js'
 import { ClosingNotice } from './closing-notice.js'
-import { listen } from './listen.js'
+import { listen, listenOnInheritedSockets } from './listen.js'
 import { buildServerOptions } from './server-options.js'
 import { registerStandbyRoutes, type StandbyOptions } from './standby-routes.js'
 
@@ -22,6 +22,12 @@ export interface ServicePort {
   detachApplication(timeoutMs: number): Promise<void>
   /** Stops accepting connections and waits for the requests in flight. Connections still open after `timeoutMs` are destroyed. */
   close(timeoutMs: number): Promise<void>
+}
+
+/** Only the second iteration of the event loop is certain to follow a poll of the sockets. */
+const waitForPoll = async (): Promise<void> => {
+  await nextIteration()
+  await nextIteration()
 }
 
 /** @param initialState Explains to clients why the application is not available. */
@@ -50,11 +56,14 @@ export const createServicePort = async (
   })
   await registerStandbyRoutes(standby, { ...options, gateway, closingNotice }, () => state)
 
-  let closeExtraSockets: (() => Promise<void>) | undefined
+  let closeSockets: (() => Promise<void>) | undefined
   return {
     gateway,
     listen: async () => {
-      closeExtraSockets ??= await listen(standby, settings.port, settings.host)
+      const { inheritedSockets } = settings
+      closeSockets ??= await (inheritedSockets.length > 0
+        ? listenOnInheritedSockets(standby, inheritedSockets)
+        : listen(standby, settings.port, settings.host))
       await gateway.runTracker.open()
       const { address, port } = standby.server.address() as AddressInfo
       return getLocalUrl(address, port)
@@ -70,11 +79,12 @@ export const createServicePort = async (
     close: async (timeoutMs) => {
       await closingNotice.post()
       await gateway.runTracker.close()
-      // Accept the connections that are waiting in the operating system. Only the second wait is certain to follow a poll for them.
-      await nextIteration()
-      await nextIteration()
+      // Accept the connections that are waiting in the operating system, and then read their requests.
+      await waitForPoll()
+      const socketsClosed = closeSockets?.()
+      await waitForPoll()
       const finishClosing = connections.close(timeoutMs)
-      await Promise.all([standby.close(), closeExtraSockets?.()]).finally(finishClosing)
+      await Promise.all([standby.close(), socketsClosed]).finally(finishClosing)
     },
   }
 }

@@ -97,7 +97,8 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
     const [{ createApp }, { createServicePort }] = await loading
     const state = 'The service is starting, or is waiting for its store.'
     const port = cleanup.adopt(await createServicePort(context, earlyInbox ?? openInbox(context), state), closePort)
-    if (earlyInbox) {
+    // Without an inbox, the callbacks that wait on an inherited socket would be rejected until the store is open.
+    if (earlyInbox && (earlyInbox.isEnabled || settings.inheritedSockets.length === 0)) {
       const url = await port.listen()
       const continueWithoutStore = (): void => {
         logger.info(`accepting callbacks at ${url} while the store opens`)

@@ -51,7 +51,7 @@ const createChecks = (settings: Settings): Readonly<Record<string, () => CheckRe
     },
     // A port that is in use is not reported here, because it may be released soon. `listen` reports it if it is still in use.
     PORT: async () =>
-      (await probeListenAddress({ host, port }))?.code === 'EACCES'
+      settings.inheritedSockets.length === 0 && (await probeListenAddress({ host, port }))?.code === 'EACCES'
         ? `${port} requires privileges that this user does not have`
         : undefined,
     API_KEYS_FILE: () => apiKeysFile && (checkFileAccess(apiKeysFile, constants.R_OK) ?? checkApiKeys(apiKeysFile, sandbox)),

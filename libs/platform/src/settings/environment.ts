@@ -23,3 +23,12 @@ export const isVendorConfigured = (env: Environment): boolean => listVendorVaria
 /** Recognizes the variables that Kubernetes injects for every service, such as `EVENTSTORE_SERVICE_HOST` and `LIVE_PORT_80_TCP_ADDR`. */
 export const isKubernetesVariable = (name: string): boolean =>
   /_(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)$/.test(name)
+
+const firstInheritedDescriptor = 3
+
+/** Returns the file descriptors of the listening sockets that systemd has passed to this process. See sd_listen_fds(3). */
+export const listInheritedSockets = ({ LISTEN_PID: pid, LISTEN_FDS: count = '' }: Environment): readonly number[] => {
+  // The launcher in `bin/` passes its sockets on when it switches Node versions.
+  const isRecipient = pid === String(process.pid) || (pid === String(process.ppid) && process.channel !== undefined)
+  return isRecipient && /^\d{1,3}$/.test(count) ? Array.from({ length: Number(count) }, (_, index) => firstInheritedDescriptor + index) : []
+}

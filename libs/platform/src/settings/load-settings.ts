@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Environment, isKubernetesVariable, isVariableSet } from './environment.js'
+import { type Environment, isKubernetesVariable, isVariableSet, listInheritedSockets } from './environment.js'
 import { readLiveSettings, readSandboxMode } from './live-settings.js'
 import { readProxySettings } from './proxy-settings.js'
 import {
@@ -79,6 +79,8 @@ export const readSettings = (env: Environment) => {
   const settings = {
     host: string('HOST') ?? '127.0.0.1',
     port: integer('PORT', 3000, 0, 65535),
+    /** If there are any, the service listens on these sockets instead of opening `host` and `port`. */
+    inheritedSockets: listInheritedSockets(env),
     eventStore: readEventStoreSettings(reader, dataDir, sandboxMode),
     dataDir,
     /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */
