@@ -29,6 +29,7 @@ const redirects = {
   'how-to/mend-a-damaged-store': 'how-to/repair-a-damaged-store',
   'how-to/replay-a-day': 'how-to/receive-webhooks',
   'how-to/run-the-chaos-suites': 'explanation/architecture',
+  'how-to/run-with-systemd': 'how-to/go-to-production',
 }
 
 /** `npm run docs` builds the site with this configuration. The build fails if a link is broken. */

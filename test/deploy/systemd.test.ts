@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
 import { readCodeBlock } from '../support/documented-programs.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { readChartMemoryLimitMb } from './support/chart.js'
@@ -10,7 +11,7 @@ const unit = Object.fromEntries([...readFileSync(unitFile, 'utf8').matchAll(/^(\
 
 withRequiredPrograms(['systemd-analyze'], 'the systemd unit', () => {
   it('the systemd unit passes systemd-analyze verify without a warning', () => {
-    const { status, stderr } = spawnSync('systemd-analyze', ['verify', unitFile], { encoding: 'utf8' })
+    const { status, stderr } = spawnSync('systemd-analyze', ['verify', unitFile, 'deploy/systemd/room-ledger.socket'], { encoding: 'utf8' })
 
     // The command also reports on the machine's own units.
     expect([status, stderr.split('\n').filter((line) => line.includes('room-ledger'))]).toEqual([0, []])
@@ -25,9 +26,13 @@ withRequiredPrograms(['systemd-analyze'], 'the systemd unit', () => {
 })
 
 it('the systemd unit lets the service write to the data directory that the guide configures', async () => {
-  expect(await readCodeBlock('docs/how-to/run-with-systemd.md', 'DATA_DIR=')).toContain(`DATA_DIR=/var/lib/${unit['StateDirectory']}/`)
+  expect(await readCodeBlock('docs/how-to/go-to-production.md', '--data-dir')).toContain(`--data-dir /var/lib/${unit['StateDirectory']}/`)
 })
 
 it('the systemd unit has the same memory limit as the Helm chart', () => {
   expect(unit['MemoryMax']).toBe(`${readChartMemoryLimitMb() / 1024}G`)
+})
+
+it("the systemd unit sets the service's Node flags", () => {
+  expect(readFileSync(unitFile, 'utf8')).toContain(`Environment="NODE_OPTIONS=${serviceNodeFlags.join(' ')}"`)
 })

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { Command, Option } from 'commander'
+import { groupCommands } from './help-groups.js'
 import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
@@ -32,6 +33,20 @@ export const createProgram = (): Command => {
   })
 
   program
+    .command('init')
+    .description('Create the settings, secrets, and first API key in this directory. See docs/how-to/go-to-production.md')
+    .option('--url <url>', 'the public URL of the service, such as https://ledger.example.org')
+    .option('--vendor <region>', "the application's region (china, singapore, usa, or jakarta), or the base URL of the vendor's API")
+    .option('--app-id <id>', "the application's SDKAppID")
+    .option('--admin-account <account>', 'an App admin account that only the ledger uses')
+    .option('--secret-key-file <file>', "a file that contains the application's secret key (default: the variable LIVE_SECRET_KEY)")
+    .option('--sink <location>', 'the directory or URL that receives a copy of each checkpoint')
+    .option('--data-dir <directory>', 'the directory for the ledger (default: data)')
+    .option('--sandbox', 'prepare a rehearsal against "room-ledger sandbox", which needs no other option')
+    .addOption(new Option('--compose', 'prepare the files for docker-compose.production.yml').conflicts(['sandbox', 'dataDir']))
+    .action(lazy(async () => (await import('./init/init.js')).initialize))
+
+  program
     .command('serve')
     .description('Run the service. If LIVE_BASE_URL is not set, also run a vendor sandbox. See docs/reference/settings.md')
     .option('--inbox-only', 'accept and forward callbacks without opening the store, as during a restore or a migration')
@@ -44,7 +59,7 @@ export const createProgram = (): Command => {
 
   program
     .command('doctor')
-    .description('Check the settings, store, keys, vendor, and clock, and report what to fix')
+    .description('Check the settings, store, disk space, keys, vendor, and clock, and report what to fix')
     .option('--callback [url]', 'send a signed test callback to the public URL of the service. See docs/how-to/find-a-missing-callback.md')
     .action(lazy(async () => (await import('./doctor/doctor.js')).runDoctor))
 
@@ -246,5 +261,5 @@ export const createProgram = (): Command => {
   addWebhookCommand('attempts <name>', 'Show recent delivery attempts, newest first').action(webhookAction('listWebhookAttempts'))
   addWebhookCommand('delete <name>', 'Delete a webhook').action(webhookAction('deleteWebhook'))
 
-  return program
+  return groupCommands(program)
 }

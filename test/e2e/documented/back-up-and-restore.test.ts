@@ -11,7 +11,6 @@ import { createSandbox, type Sandbox } from '../../support/sandbox.js'
 import { createApiCaller, sdkAppId, secretKey, token } from '../../support/test-settings.js'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 
-const productionGuide = 'docs/how-to/go-to-production.md'
 const backupGuide = 'docs/how-to/back-up-and-restore.md'
 
 /** These tests follow the guides from an empty directory. Each test continues where the previous one ended. */
@@ -69,13 +68,16 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     const values: Record<string, string> = {
       LIVE_BASE_URL: await sandbox.listen(0),
       LIVE_SDK_APP_ID: String(sdkAppId),
+      API_KEYS_FILE: 'keys.json',
+      LIVE_ADMIN_ACCOUNT: 'room-ledger',
       LIVE_SECRET_KEY: secretKey,
       LIVE_CALLBACK_TOKEN: token,
       LIVE_CALLBACK_PATH_SECRET: 'a-path-secret-of-32-characters-00',
       AUDIT_CHECKPOINT_SINK: join(directory, 'checkpoints'),
     }
-    const template = await readCodeBlock(productionGuide, 'LEDGER_ORIGIN=')
-    const settings = template.replaceAll(/^(\w+)=(.*)$/gm, (_, name: string, value: string) => `${name}=${values[name] ?? value}`)
+    const settings = Object.entries(values)
+      .map(([name, value]) => `${name}=${value}\n`)
+      .join('')
     // The load consists of rooms that the vendor does not have, so the drift scan is off.
     await writeFile(join(directory, '.env'), `${settings}PORT=0\nRECONCILE_RATE=0\n`, { mode: 0o600 })
     await writeNpx(directory, programBuildDirectory)
@@ -87,7 +89,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   })
 
   it('the documented setup creates API keys and starts a service that records a room', async () => {
-    await run(`${(await readCodeBlock(productionGuide, 'keys add operator')).trim()} > operator.key`)
+    await run('npx room-ledger keys add operator --scopes admin,rooms:read > operator.key')
     await run('npx room-ledger keys add auditor --scopes audit:read > auditor.key')
     operatorKey = (await readFile(join(directory, 'operator.key'), 'utf8')).trim()
     auditorKey = (await readFile(join(directory, 'auditor.key'), 'utf8')).trim()

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { runProgram } from '../../support/program.js'
 
 const commands = [
+  'init',
   'serve',
   'sandbox',
   'doctor',

@@ -1,48 +1,68 @@
-import { randomBytes } from 'node:crypto'
+import { globSync } from 'node:fs'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import { readCodeBlock } from '../../support/documented-programs.js'
-import { callProgram } from '../../support/call-program.js'
-import { runProgram, serve, waitForUrl } from '../../support/program.js'
+import { expect, it, onTestFinished } from 'vitest'
+import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/documented-programs.js'
+import { findFreePort } from '../../support/free-port.js'
+import { programBuildDirectory } from '../../support/program.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { createApiCaller } from '../../support/test-settings.js'
 
 const guide = 'docs/how-to/go-to-production.md'
+const polling = { timeout: 60_000 }
 
-describe('the rehearsal in the production guide', () => {
-  it('records a room, with one .env for the sandbox and the service', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'room-ledger-production-'))
-    onTestFinished(() => rm(directory, { recursive: true, force: true }))
-    const changes = (await readFile(guide, 'utf8')).match(/(?<=^- `)\w+=[^`]+(?=`$)/gm)!
-    const settings = [await readCodeBlock(guide, 'LEDGER_ORIGIN='), ...changes].join('\n')
-    await writeFile(
-      join(directory, '.env'),
-      settings.replace('APP_ID=…', 'APP_ID=1600012345').replaceAll('…', () => randomBytes(32).toString('hex')),
-    )
-    const command = await readCodeBlock(guide, 'keys add operator')
-    const { stdout: apiKey } = await callProgram(command.trim().replace('npx room-ledger ', '').split(' '), {}, directory)
+/** Runs commands as they are printed, except for the ports, in a directory where `npx` finds the program under test. */
+const openShell = async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-production-'))
+  onTestFinished(() => rm(directory, { recursive: true, force: true }))
+  await writeNpx(directory, programBuildDirectory)
+  const env = {
+    PATH: `${directory}:${process.env['PATH']}`,
+    PORT: String(await findFreePort()),
+    SANDBOX_PORT: String(await findFreePort()),
+  }
+  const run = (command: string) => {
+    const script = command.replace(':3000', `:${env.PORT}`).replace(':3001', `:${env.SANDBOX_PORT}`)
+    const program = startExternalProgram('sh', ['-ec', script], { cwd: directory, env })
+    onTestFinished(program.kill)
+    return program
+  }
+  return { directory, run, url: `http://127.0.0.1:${env.PORT}` }
+}
 
-    const sandbox = runProgram(['sandbox'], { SANDBOX_PORT: '0' }, directory)
-    onTestFinished(() => void sandbox.kill('SIGTERM'))
-    const [, vendorUrl] = await sandbox.waitForOutput(/listening at (\S+)/)
-    const service = serve(directory, { PORT: '0', LIVE_BASE_URL: vendorUrl! })
-    onTestFinished(async () => {
-      service.kill('SIGTERM')
-      await service.ended
-    })
-    const url = await waitForUrl(service)
-    const connect = await callProgram(
-      ['connect', '--url', url, '--yes', '--wait', '0'],
-      { LIVE_BASE_URL: vendorUrl!, PUBLIC_URL: url },
-      directory,
-    )
-    expect(connect).toMatchObject({ code: 0 })
-    const [, body] = /-d '(.*)'/.exec(await readCodeBlock(guide, '_sandbox/act'))!
-    await fetch(`${vendorUrl}/_sandbox/act`, { method: 'POST', body })
+withRequiredPrograms(['curl'], 'the rehearsal in the production guide', () => {
+  it('records a signed callback after the five commands of the rehearsal', { timeout: 180_000 }, async () => {
+    const { run, url } = await openShell()
+    const commands = (await readCodeBlock(guide, 'init --sandbox')).trim().split('\n')
+    expect(commands).toHaveLength(5)
+    // test/deploy/installed.release.test.ts covers the installation.
+    const [, initCommand, sandboxCommand, serveCommand, connectCommand] = commands
 
-    const headers = { Authorization: `Bearer ${apiKey.trim()}` }
-    await expect
-      .poll(async () => (await fetch(`${url}/v1/rooms/live-1`, { headers })).json(), { timeout: 30_000 })
-      .toMatchObject({ owner: 'anna' })
+    const init = run(initCommand)
+    expect(await init.ended).toEqual([0, null])
+    await expect.poll(run(sandboxCommand).output, polling).toContain('listening at')
+    await expect.poll(run(serveCommand).output, polling).toContain('listening on')
+    await expect.poll(run(connectCommand).output, polling).toContain('Updated the vendor configuration')
+    await run(await readCodeBlock(guide, '_sandbox/act')).ended
+
+    const callApi = createApiCaller(/^[\da-f]{64}$/m.exec(init.output())![0])
+    await expect.poll(() => callApi(`${url}/v1/rooms/live-1`, 'GET'), polling).toMatchObject({ body: { owner: 'anna' } })
+    const doctor = run('npx room-ledger doctor --callback')
+    expect([await doctor.ended, doctor.output()]).toEqual([[0, null], expect.stringContaining('signatures are required')])
   })
+})
+
+it("creates an installation with the reference's example of init", async () => {
+  const { directory, run } = await openShell()
+  await writeFile(join(directory, 'vendor-key.txt'), '\uFEFFthe-vendor-key\r\n')
+
+  expect(await run(await readCodeBlock('docs/reference/command-line.md', 'room-ledger init')).ended).toEqual([0, null])
+  expect(await readFile(join(directory, '.env'), 'utf8')).toContain('\nLIVE_SECRET_KEY=the-vendor-key\n')
+})
+
+it('copies only deployment files that exist', async () => {
+  const paths = (await readFile(guide, 'utf8')).match(/(?<=room-ledger\/)deploy\/\S+/g)!
+
+  expect(paths.filter((path) => globSync(path).length === 0)).toEqual([])
 })

@@ -1,0 +1,98 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { PassThrough } from 'node:stream'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { buildProductionChecklist, listEnvWarnings, loadSettings, withEnvFile } from '#platform/settings'
+import { callProgram } from '../../../test/support/call-program.js'
+import { createProgram } from '../src/program.js'
+
+const secretKey = 'a vendor key with # and $'
+const flags = ['--url', 'https://ledger.test', '--vendor', 'Singapore', '--app-id', '1600012345', '--admin-account', 'ledger']
+let directory: string
+beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-init-'))))
+afterEach(() => {
+  vi.restoreAllMocks()
+  rmSync(directory, { recursive: true })
+})
+
+const runInit = (...args: string[]) => callProgram(['init', ...args], { LIVE_SECRET_KEY: secretKey }, directory)
+const readVariables = () => withEnvFile({}, join(directory, '.env'))
+const readModes = () => Object.fromEntries(readdirSync(directory).map((name) => [name, statSync(join(directory, name)).mode & 0o777]))
+
+/** Simulates a terminal on which each answer is typed after its question has appeared. */
+const typeAnswers = (answers: string[]): void => {
+  const terminal = Object.assign(new PassThrough(), { isTTY: true })
+  const typeNext = () => answers.length > 0 && terminal.write(answers.shift(), () => setImmediate(typeNext))
+  terminal.once('resume', () => setImmediate(typeNext))
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue(terminal)
+}
+
+it('writes private files that leave only the IP allowlist open on the checklist', async () => {
+  const { code, stdout, stderr } = await runInit(...flags, '--sink', '/mnt/checkpoints')
+
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^[\da-f]{64}\n$/)])
+  expect(readModes()).toEqual({ '.env': 0o600, 'keys.json': 0o600, 'audit-key.pem': 0o600 })
+  const settings = loadSettings(readVariables())
+  expect(settings).toMatchObject({
+    ledgerOrigin: 'ledger.test/1600012345',
+    live: { secretKey, baseUrl: 'https://adminapisgp.im.qcloud.com' },
+  })
+  expect(buildProductionChecklist(settings).filter(({ ok }) => !ok)).toMatchObject([{ id: 'callback-senders' }])
+  expect(stderr).toContain('room-ledger connect --url https://ledger.test')
+  expect(stderr).not.toMatch(/[\da-f]{64}|vendor key/)
+})
+
+it.each(['.env', 'keys.json', 'audit-key.pem', 'data/room-ledger.db'])('writes nothing if %s exists', async (name) => {
+  const file = join(directory, name)
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, '# mine')
+
+  expect(await runInit(...flags)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining(`${file} already exists`) })
+  expect([readdirSync(directory).length, readFileSync(file, 'utf8')]).toEqual([1, '# mine'])
+})
+
+it.each([
+  [[], /--url .* is required\n.*--vendor .*\n.*--app-id /],
+  [[...flags, '--app-id', '12x'], /--app-id .* 4294967295/],
+  [[...flags, '--vendor', 'moon'], /--vendor .* singapore/],
+  [[...flags, '--url', 'ledger.test'], /--url /],
+  [[...flags, '--admin-account', 'a\nPORT=1'], /--admin-account .* one line/],
+  [[...flags, '--secret-key-file', 'missing'], /--secret-key-file /],
+  [[...flags, '--sink', 's3://bucket/a'], /AUDIT_S3_ENDPOINT /],
+])('names the problem with the options %j, and writes nothing', async (args, message) => {
+  expect(await runInit(...args)).toMatchObject({ code: 1, stderr: expect.stringMatching(message) })
+  expect(readdirSync(directory)).toEqual([])
+})
+
+it('asks on a terminal until each answer is valid, and does not show the secret key', async () => {
+  typeAnswers(['https://ledger.test\r', 'moon\r', 'usa\r', 'ledger\r', `${secretKey}\r`])
+
+  const { stderr } = await callProgram(['init', '--app-id', '7'], {}, directory)
+
+  expect(stderr).toContain('The value must be china')
+  expect(stderr).not.toContain(secretKey)
+  expect(readVariables()).toMatchObject({ LIVE_BASE_URL: 'https://adminapiusa.im.qcloud.com', LIVE_SECRET_KEY: secretKey })
+})
+
+it('writes nothing after Ctrl+C', async () => {
+  typeAnswers(['https://ledger.test\r', '\u0003'])
+
+  expect(await runInit()).toMatchObject({ code: 1, stderr: expect.stringContaining('Canceled') })
+  expect(readdirSync(directory)).toEqual([])
+})
+
+it("lets Compose's container read the API keys and mount the sink", async () => {
+  await runInit(...flags, '--compose', '--sink', 'copies')
+
+  expect(readModes()).toEqual({ '.env': 0o600, 'keys.json': 0o644 })
+  expect(readVariables()).toMatchObject({ AUDIT_CHECKPOINT_SINK: join(directory, 'copies'), CHECKPOINT_DIR: join(directory, 'copies') })
+  expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
+})
+
+it('lists init first in --help, and every command in a group', () => {
+  const help = createProgram().helpInformation()
+
+  expect(help).toMatch(/^Set up and run:\n +init /m)
+  expect(help).not.toMatch(/^Commands:/m)
+})
