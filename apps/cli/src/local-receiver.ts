@@ -7,7 +7,8 @@ import type { openLocalLedger } from './stores.js'
 export type LocalLedger = Awaited<ReturnType<typeof openLocalLedger>>
 
 /** Creates the callback pipeline for a command. The service schedules the reconciliation checks when it reads the new events. */
-export const createLocalReceiver = ({ live }: Settings, localLedger: LocalLedger): CallbackReceiver => {
+export const createLocalReceiver = ({ live, retentionDays, retentionScope }: Settings, localLedger: LocalLedger): CallbackReceiver => {
   const read = createCallbackReader({ ...live, keep: live.callbackKeep, isPlausible: isPlausibleTime })
-  return createCallbackReceiver({ ...localLedger, read, sdkAppId: live.sdkAppId, recordOnAir: live.recordOnAir })
+  const retention = { days: retentionDays, scope: retentionScope }
+  return createCallbackReceiver({ ...localLedger, read, retention, sdkAppId: live.sdkAppId, recordOnAir: live.recordOnAir })
 }

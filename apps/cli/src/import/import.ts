@@ -35,6 +35,7 @@ const zeroCounts: ImportCounts = {
   ignored: 0,
   rejected: 0,
   erased: 0,
+  expired: 0,
   implausible: 0,
   'no-offset': 0,
 }
@@ -95,9 +96,10 @@ const warnAboutTimes = ({ implausible, 'no-offset': withoutOffset }: ImportCount
   }
 }
 
-const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased }: ImportCounts): string => {
+const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased, expired }: ImportCounts): string => {
   const counts = `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected`
-  return erased > 0 ? `${counts}, ${erased} erased (not imported again, because their data was erased).` : `${counts}.`
+  const summary = erased > 0 ? `${counts}, ${erased} erased (not imported again, because their data was erased).` : `${counts}.`
+  return expired > 0 ? `${summary} Of the ignored lines, ${expired} had expired (older than RETENTION_DAYS).` : summary
 }
 
 /**
@@ -118,6 +120,9 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
     tally[outcome.result] += 1
     if ('timeWarning' in outcome && outcome.timeWarning) {
       tally[outcome.timeWarning] += 1
+    }
+    if ('expired' in outcome) {
+      tally.expired += 1
     }
     if (outcome.result === 'rejected') {
       rejected.push({ line: number, why: outcome.why, text })

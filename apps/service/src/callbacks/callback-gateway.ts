@@ -71,8 +71,8 @@ export class CallbackGateway {
 
   private readonly handleDrained = (callbacks: readonly DrainedCallback[]): void => {
     for (const callback of callbacks) {
-      const { kind } = callback.receipt
-      countDrainedCallback(kind)
+      const { kind, cause } = callback.receipt
+      countDrainedCallback(cause === 'erased' ? cause : kind)
       for (const forwarder of this.forwarders) {
         forwarder.handOver(callback, kind !== 'ignored')
       }

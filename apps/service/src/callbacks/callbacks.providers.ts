@@ -24,7 +24,7 @@ export const callbackProviders: Provider[] = [
     provide: CALLBACK_RECEIVER,
     inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, Clock, ROOM_INDEX, AUDIT_LOG, LOGGER, Inbox],
     useFactory: (
-      { live }: Settings,
+      { live, retentionDays, retentionScope }: Settings,
       store: EventStore,
       ledger: RoomLedger,
       read: CallbackReader,
@@ -51,6 +51,8 @@ export const callbackProviders: Provider[] = [
           ),
         recordOnAir: live.recordOnAir,
         roomIndex,
+        eventIndex: auditLog,
+        retention: { days: retentionDays, scope: retentionScope },
         getProcessedUntil: () => (inbox.backlog.oldestReceivedAt === null ? Date.now() : Date.parse(inbox.backlog.oldestReceivedAt)),
         // Only the error's name is logged, because its message can contain a room ID.
         onPresenceError: (error) => warn(error instanceof Error ? error.name : 'Error', ''),

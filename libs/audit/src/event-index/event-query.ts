@@ -1,3 +1,4 @@
+import { listErasedCallbackTimes } from '#room'
 import type { RecordedEvent } from '#store'
 import { getField, listNamedAccounts, matchesExportFilter, parseErasureRecord, type ExportFilter } from '../export/filter.js'
 import { restoresStream } from '../restores/restore-record.js'
@@ -7,6 +8,8 @@ type KeyCondition =
   | Pick<ExportFilter, 'account'>
   /** Matches the records that document these erasures. */
   | { readonly erasureIds: readonly string[] }
+  /** Matches the callbacks with these times that an erasure has rewritten. See `listErasedCallbackTimes`. */
+  | { readonly erasedCallbackTimes: readonly string[] }
   | { readonly isRestore: true }
 
 /** Selects events of the audited streams. An event must meet every condition. */
@@ -20,10 +23,11 @@ export type EventQuery = KeyCondition &
 const restoreKey = 'restore'
 const toAccountKey = (account: string): string => `a:${account}`
 const toErasureKey = (erasureId: string): string => `e:${erasureId}`
+const toErasedCallbackKey = (time: string): string => `t:${time}`
 
 /** Returns the keys under which the index lists an event. */
 export const listEventKeys = (event: RecordedEvent): readonly string[] => {
-  const keys = listNamedAccounts(event).map(toAccountKey)
+  const keys = [...listNamedAccounts(event).map(toAccountKey), ...listErasedCallbackTimes(event).map(toErasedCallbackKey)]
   const erasureRecord = parseErasureRecord(event)
   if (erasureRecord) {
     keys.push(toErasureKey(erasureRecord.erasureId))
@@ -38,6 +42,9 @@ export const listEventKeys = (event: RecordedEvent): readonly string[] => {
 export const listQueryKeys = (query: EventQuery): readonly string[] | undefined => {
   if ('erasureIds' in query) {
     return query.erasureIds.map(toErasureKey)
+  }
+  if ('erasedCallbackTimes' in query) {
+    return query.erasedCallbackTimes.map(toErasedCallbackKey)
   }
   if ('isRestore' in query) {
     return [restoreKey]

@@ -15,6 +15,8 @@ export interface IndexedLog extends AuditedLog {
 export interface ReadEventsOptions {
   /** Returns only events after this position. Default: the start of the log. */
   readonly after?: bigint | undefined
+  /** A hint that later events are not needed. The part of the log that is not indexed yet is scanned only up to this position. */
+  readonly upTo?: bigint
   /** Called if the store has lost an event that the index lists as a match. */
   readonly onMissing?: () => void
 }
@@ -49,7 +51,11 @@ export async function* readMatchingEvents(
     after = positions.length < leavesPerPage ? end : positions.at(-1)!
   }
 
-  for await (const event of store.readAll({ after: BigInt(after), prefixes: streams })) {
+  const { upTo = Infinity } = options
+  for await (const event of after < upTo ? store.readAll({ after: BigInt(after), prefixes: streams }) : []) {
+    if (event.position > upTo) {
+      return
+    }
     if (isAuditedStream(streams, event.stream) && isMatch(event)) {
       yield event
     }

@@ -7,7 +7,7 @@ import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countS
 import { createEventIndexWriter, eventIndexTables } from '../event-index/event-tables.js'
 
 export const auditTables: ReadModelSchema = {
-  formatVersion: 2,
+  formatVersion: 3,
   tables: `
   CREATE TABLE tree (size INTEGER NOT NULL) STRICT;
   INSERT INTO tree VALUES (0);

@@ -2860,6 +2860,8 @@ export interface components {
             result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
             /** @enum {string} */
             timeWarning?: 'implausible' | 'no-offset'
+            /** @description Set if the line was ignored, because retention has emptied its period. */
+            expired?: boolean
           }
         | {
             /** @enum {string} */

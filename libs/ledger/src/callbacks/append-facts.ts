@@ -30,16 +30,22 @@ export interface HiddenEventLookup {
   readonly findRecorded: (eventIds: readonly string[]) => Promise<ReadonlySet<string>>
 }
 
-/** Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback. */
+/**
+ * Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback.
+ * @param assertAdmitted Called after the stream has been read. It throws to prevent the append.
+ */
 export const appendFacts = async (
   deps: FactAppenderDeps,
   facts: readonly CallbackRoomEvent[],
+  assertAdmitted: () => void,
   recordedIds?: ReadonlySet<string>,
 ): Promise<readonly CallbackReceipt[]> => {
   const { ledger, store, scheduleReconcile, hiddenEvents } = deps
   const { roomId } = facts[0]!.fact.data
   const mayHideEvents = ({ firstRevision }: RoomState): boolean =>
     hiddenEvents !== undefined && (firstRevision > 0 || hiddenEvents.isRestricted(toRoomStreamName(roomId)))
+  // A wrong guess that the stream is empty would come true if the append waits for an erasure to rename the room.
+  const mayGuess = !store.hasLockedStreams?.()
   let duplicates: ReadonlySet<CallbackRoomEvent> = new Set()
   const {
     result: eventsByFact,
@@ -49,6 +55,7 @@ export const appendFacts = async (
   } = await ledger.record(
     roomId,
     (current) => {
+      assertAdmitted()
       // The room's state omits deleted and truncated events, so it cannot be used to detect a duplicate of one. Look up the event IDs
       // before writing anything.
       if (!recordedIds && mayHideEvents(current)) {
@@ -62,8 +69,8 @@ export const appendFacts = async (
       // There is no need to check which instance wrote the event, because it is stored only once either way.
       verifyAuthor: false,
       // A newly created room usually has no stream yet.
-      isNew: facts[0]!.fact.type === 'RoomCreated',
-      mayGuess: true,
+      isNew: mayGuess && facts[0]!.fact.type === 'RoomCreated',
+      mayGuess,
       beforeFullLoad: async () => {
         duplicates = await findRecentDuplicates(store, toRoomStreamName(roomId), facts)
         return duplicates.size > 0
@@ -71,7 +78,7 @@ export const appendFacts = async (
     },
   )
   if (!eventsByFact) {
-    return appendFacts(deps, facts, await hiddenEvents!.findRecorded(facts.map(({ id }) => id)))
+    return appendFacts(deps, facts, assertAdmitted, await hiddenEvents!.findRecorded(facts.map(({ id }) => id)))
   }
   if (appended.length > 0 && needsCheck(state, appended)) {
     scheduleReconcile(roomId)
@@ -79,7 +86,7 @@ export const appendFacts = async (
   return facts.map((fact) => {
     const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
     if (!written) {
-      return { kind: isRemovedByRetention(state, fact.occurredAt) ? 'ignored' : 'duplicate' }
+      return isRemovedByRetention(state, fact.occurredAt) ? { kind: 'ignored', cause: 'expired' } : { kind: 'duplicate' }
     }
     const { operationId, occurredAt, timeSource } = written.metadata
     return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }

@@ -1,24 +1,19 @@
 import { hash } from 'node:crypto'
 import { createKeyedBatcher } from '#async'
-import { memberStateCallbackType, toCanonicalCommand, type ParsedCallback } from '#live-engine'
-import { toOnAirStreamName, toRoomStreamName, type CallbackEvidence } from '#room'
+import { memberStateCallbackType, toCanonicalCommand } from '#live-engine'
 import { chunkForAppend, createDeduplicatingAppender, StreamAccessDeniedError, StreamDeleted, type DeduplicatingAppender } from '#store'
+import { Admission, type AdmissionDeps } from '../admission/admission.js'
+import type { Exclusion } from '../admission/candidate.js'
 import type { EnvelopeContext } from '../envelope.js'
 import { appendOnAirEvents, type OnAirAppenderDeps } from '../on-air/append-on-air.js'
-import type { ValidOnAirCallback } from '../on-air/on-air-streams.js'
 import { quarantinePrefix } from '../streams.js'
 import { appendFacts, type FactAppenderDeps } from './append-facts.js'
+import { getEvidence, getStreamName, measureWrite, toCandidate, type CallbackWrite } from './callback-write.js'
 import { getRawCallbackStreamName, toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'
 import type { CallbackReceipt } from './receipt.js'
 import { retryIfDenied } from './retry-if-denied.js'
 
-/** The part of a callback that goes into one stream. */
-export type CallbackWrite =
-  | Extract<ParsedCallback, { kind: 'fact' }>
-  | { readonly kind: 'on-air'; readonly onAir: ValidOnAirCallback }
-  | PassthroughCallback
-
-export interface CallbackWriterDeps extends FactAppenderDeps, OnAirAppenderDeps, EnvelopeContext {
+export interface CallbackWriterDeps extends FactAppenderDeps, OnAirAppenderDeps, AdmissionDeps, EnvelopeContext {
   /** Called after a callback was quarantined because an ACL protects its stream. */
   readonly onAccessDenied?: (stream: string) => void
 }
@@ -26,8 +21,15 @@ export interface CallbackWriterDeps extends FactAppenderDeps, OnAirAppenderDeps,
 /** Takes the callbacks whose own quarantine stream is deleted or protected. */
 const fallbackQuarantineStream = `${quarantinePrefix}unwritable`
 
-/** The append path that all callbacks share. It batches them by stream, and quarantines them if that stream cannot be written. */
+/** The stream was rewritten between the admission check and the append, so a duplicate could pass both. */
+class AdmissionOutdatedError extends Error {}
+
+/**
+ * The append path that all callbacks share. It batches them by stream, runs the admission check, and quarantines them if their stream
+ * cannot be written.
+ */
 export class CallbackWriter {
+  private readonly admission: Admission
   private readonly appendOnce: DeduplicatingAppender
   /** Does not look for duplicates, which on EventStoreDB requires reading the whole stream. */
   private readonly appendNew: DeduplicatingAppender
@@ -40,6 +42,7 @@ export class CallbackWriter {
   })
 
   constructor(private readonly deps: CallbackWriterDeps) {
+    this.admission = new Admission(deps)
     this.appendOnce = createDeduplicatingAppender(deps.store)
     this.appendNew = createDeduplicatingAppender(deps.store, { repeats: false })
   }
@@ -50,6 +53,13 @@ export class CallbackWriter {
    */
   write(writes: readonly CallbackWrite[]): Promise<readonly CallbackReceipt[]> {
     return writes[0] ? this.writeBatched(getStreamName(writes[0]), writes) : Promise.resolve([])
+  }
+
+  /** Runs the admission check on writes of one stream. Returns the receipts of those that must not be appended. */
+  async findExcluded(writes: readonly CallbackWrite[]): Promise<ReadonlyMap<CallbackWrite, CallbackReceipt>> {
+    const repeatableWrites = writes.filter((write) => !('isNew' in write && write.isNew))
+    const exclusions = await this.admission.check(repeatableWrites, (write) => toCandidate(this.deps, write))
+    return new Map(Array.from(exclusions, ([write, exclusion]) => [write, toExclusionReceipt(write, exclusion)]))
   }
 
   /** Stores a callback in the quarantine instead of its stream, so that an administrator can replay it. */
@@ -78,7 +88,7 @@ export class CallbackWriter {
 
   private async appendOrQuarantine(stream: string, writes: readonly CallbackWrite[]): Promise<readonly CallbackReceipt[]> {
     try {
-      return await retryIfDenied(() => this.append(stream, writes))
+      return await retryIfDenied(() => this.admitAndAppend(stream, writes))
     } catch (error) {
       if (!isStreamUnwritable(error)) {
         throw error
@@ -94,16 +104,39 @@ export class CallbackWriter {
     }
   }
 
+  /** One retry is enough. The second check knows about the running erasure, and also finds the events that it has yet to rewrite. */
+  private async admitAndAppend(stream: string, writes: readonly CallbackWrite[], isRetry = false): Promise<readonly CallbackReceipt[]> {
+    const { invalidation } = this.deps.store
+    const { version } = invalidation
+    const assertAdmitted = (): void => {
+      if (!isRetry && invalidation.isOutdated(version, stream)) {
+        throw new AdmissionOutdatedError()
+      }
+    }
+    const excluded = await this.findExcluded(writes)
+    const admitted = writes.filter((write) => !excluded.has(write))
+    try {
+      const receipts = (admitted.length > 0 ? await this.append(stream, admitted, assertAdmitted) : []).values()
+      return writes.map((write) => excluded.get(write) ?? receipts.next().value!)
+    } catch (error) {
+      if (!(error instanceof AdmissionOutdatedError)) {
+        throw error
+      }
+      return this.admitAndAppend(stream, writes, true)
+    }
+  }
+
   /** The writes of one stream all have the same kind. */
-  private async append(stream: string, writes: readonly CallbackWrite[]): Promise<readonly CallbackReceipt[]> {
+  private async append(stream: string, writes: readonly CallbackWrite[], assertAdmitted: () => void): Promise<readonly CallbackReceipt[]> {
     const facts = writes.filter((write) => write.kind === 'fact').map(({ fact }) => fact)
     if (facts.length > 0) {
-      return appendFacts(this.deps, facts)
+      return appendFacts(this.deps, facts, assertAdmitted)
     }
     const reports = writes.filter((write) => write.kind === 'on-air').map(({ onAir }) => onAir)
     if (reports.length > 0) {
-      return appendOnAirEvents(this.deps, reports)
+      return appendOnAirEvents(this.deps, reports, assertAdmitted)
     }
+    assertAdmitted()
     const callbacks = writes.filter((write) => 'callback' in write)
     const events = callbacks.map((callback) => toRawCallbackEvent(this.deps, callback))
     await (callbacks.every(({ isNew }) => isNew) ? this.appendNew(stream, events) : this.appendOnce(stream, events))
@@ -124,39 +157,14 @@ export class CallbackWriter {
   }
 }
 
-export const getStreamName = (write: CallbackWrite): string => {
-  switch (write.kind) {
-    case 'fact':
-      return toRoomStreamName(write.fact.fact.data.roomId)
-    case 'on-air':
-      return toOnAirStreamName(write.onAir.data.roomId)
-    default:
-      return getRawCallbackStreamName(write)
-  }
-}
-
-/** Returns the body and request that are stored with the event. A presence report has none. */
-export const getEvidence = (write: CallbackWrite): CallbackEvidence | undefined => {
-  switch (write.kind) {
-    case 'fact':
-      return write.fact.callback
-    case 'on-air':
-      return write.onAir.type === 'SeatsChanged' ? write.onAir.callback : undefined
-    default:
-      return write.callback
-  }
-}
-
-/** Estimates the size of the event, in characters. */
-const measureWrite = (write: CallbackWrite): number => {
-  if (write.kind !== 'fact') {
-    return JSON.stringify(write).length
-  }
-  const { body, request } = write.fact.callback
-  return body.length + (request ? JSON.stringify(request).length : 0)
-}
-
 const isStreamUnwritable = (error: unknown): boolean => error instanceof StreamDeleted || error instanceof StreamAccessDeniedError
 
 const toReceipt = (callback: PassthroughCallback): CallbackReceipt =>
   callback.kind === 'kept' ? { kind: 'kept' } : { kind: 'quarantined', why: callback.why }
+
+const toExclusionReceipt = (write: CallbackWrite, exclusion: Exclusion): CallbackReceipt => {
+  if (exclusion !== 'duplicate') {
+    return { kind: exclusion === 'erased' ? 'duplicate' : 'ignored', cause: exclusion }
+  }
+  return 'callback' in write ? toReceipt(write) : { kind: 'duplicate' }
+}

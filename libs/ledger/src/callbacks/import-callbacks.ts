@@ -6,8 +6,13 @@ import type { CallbackReceiver } from './receive-callbacks.js'
 
 /** The result of importing one line. */
 export type ImportResult =
-  /** `erased` means that the line was skipped, because an erased event has the same command, time, and room ID. */
-  | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'; readonly timeWarning?: TimeWarning }
+  /** `erased` means that the line was skipped, because it repeats an erased event. */
+  | {
+      readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
+      readonly timeWarning?: TimeWarning
+      /** Set if the line was ignored, because retention has emptied its period. */
+      readonly expired?: true
+    }
   /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 
@@ -42,6 +47,12 @@ export const createCallbackImporter =
       const receipt = receipts.next().value!
       if (receipt.kind === 'refused') {
         return { result: 'rejected', why: `body is ${receipt.why}` }
+      }
+      if (receipt.cause === 'erased') {
+        return { result: 'erased' }
+      }
+      if (receipt.cause === 'expired' && receipt.kind === 'ignored') {
+        return { result: 'ignored', expired: true }
       }
       const timeWarning = receipt.kind === 'recorded' ? findTimeWarning(line, time, isPlausibleTime) : undefined
       if (timeWarning) {

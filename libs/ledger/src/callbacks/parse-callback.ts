@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { CallbackReader, ParsedCallback, RawCallback } from '#live-engine'
 import { isBeforeHook, toRoomStreamName } from '#room'
-import { getStreamName, type CallbackWrite } from './callback-writer.js'
+import { getStreamName, type CallbackWrite } from './callback-write.js'
 import { isPassthroughCallback, type BeforeHookDetails, type PassthroughCallback } from './raw-callback.js'
 
 /**

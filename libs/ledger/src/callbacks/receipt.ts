@@ -13,9 +13,8 @@ export type CallbackReceipt = (
   | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
 ) & {
+  /** Set if the callback added nothing, because it repeats an erased event or belongs to expired data. */
+  readonly cause?: 'erased' | 'expired'
   /** True if the callback was recorded without its body. Such a callback cannot be forwarded from the store. */
   readonly isBodyOmitted?: boolean
 }
-
-/** The result of importing a callback. `erased` means that the callback was skipped, because it matches an event that was erased. */
-export type ImportReceipt = CallbackReceipt | { readonly kind: 'erased' }

@@ -3,11 +3,11 @@ import { memberStateCallbackType, type CallbackReader, type ParsedCallback } fro
 import { listSeatHolders, OnAirStreamStore, type OnAirIndex, type ValidOnAirCallback } from '../on-air/on-air-streams.js'
 import { listOwners, type ParticipantIndex } from '../on-air/participants.js'
 import { PresenceFilter, type PresenceFilterDeps } from '../on-air/presence-filter.js'
-import { CallbackWriter, type CallbackWrite, type CallbackWriterDeps } from './callback-writer.js'
-import { createErasedCallbackFinder } from './erased-callbacks.js'
+import type { CallbackWrite } from './callback-write.js'
+import { CallbackWriter, type CallbackWriterDeps } from './callback-writer.js'
 import { getCallbackStream, parseCallback, toCallbackWrite, type IncomingCallback } from './parse-callback.js'
 import { isPassthroughCallback } from './raw-callback.js'
-import type { CallbackReceipt, ImportReceipt } from './receipt.js'
+import type { CallbackReceipt } from './receipt.js'
 
 export interface CallbackReceiverDeps
   extends Omit<CallbackWriterDeps, 'streams' | 'scheduleReconcile'>, Pick<PresenceFilterDeps, 'getProcessedUntil'> {
@@ -34,7 +34,6 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     record: (reports) => writer.write(reports.map(toOnAirWrite)),
     onError: (error) => deps.onPresenceError?.(error),
   })
-  const loadErased = createErasedCallbackFinder(deps.store)
   const parse = (incoming: IncomingCallback): ParsedCallback => parseCallback(deps.read, incoming, deps.now())
 
   /**
@@ -87,16 +86,21 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
 
     // 3. Record the buffered presence of the new seat holders.
     const seatHolders = reports.flatMap((report, index) =>
-      report.type === 'SeatsChanged' && receipts[index]!.kind !== 'ignored' ? listSeatHolders(report) : [],
+      report.type === 'SeatsChanged' && !receipts[index]!.cause ? listSeatHolders(report) : [],
     )
     await presence.addParticipants(roomId, [...new Set(seatHolders)])
 
-    return receipts.map((receipt, index) => {
+    // 4. An erased or expired participant looks like a viewer, but an import reports why the line added nothing.
+    const fullWrites = allReports.map(toOnAirWrite)
+    const excluded = isBulk ? await writer.findExcluded(fullWrites.filter((_, index) => receipts[index]!.kind !== 'recorded')) : undefined
+
+    return receipts.map((writeReceipt, index) => {
+      const receipt = excluded?.get(fullWrites[index]!) ?? writeReceipt
       if (reports[index]!.type === 'SeatsChanged') {
         return receipt
       }
       const isKept = callbacks[index]!.kind === 'kept'
-      return receipt.kind === 'ignored' ? { kind: isKept ? 'kept' : 'ignored' } : { ...receipt, isBodyOmitted: !isKept }
+      return receipt.kind === 'ignored' ? { ...receipt, kind: isKept ? 'kept' : 'ignored' } : { ...receipt, isBodyOmitted: !isKept }
     })
   }
 
@@ -114,7 +118,6 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   return {
     parse,
     record,
-    loadErased,
     presence,
     onAirStreams: streams,
 
@@ -138,22 +141,20 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
       return write ? writer.quarantine(write, why) : recordOther(callback)
     },
 
-    /** Records imported callbacks, except those that have been erased. Streams are written concurrently, each in order. */
-    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly ImportReceipt[]> => {
+    /** Records imported callbacks. Streams are written concurrently, each in order. */
+    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
       const callbacks = incomingCallbacks.map(parse)
-      const isErased = await loadErased()
-      const newCallbacks = callbacks.filter((callback) => !isErased(callback))
       const receipts = new Map<ParsedCallback, CallbackReceipt>()
       // Seat and member callbacks come last, because a room's facts decide whose presence is recorded.
       for (const isOnAir of [false, true]) {
-        const phase = newCallbacks.filter((callback) => 'onAir' in callback === isOnAir)
+        const phase = callbacks.filter((callback) => 'onAir' in callback === isOnAir)
         await forEachConcurrent([...Map.groupBy(phase, getCallbackStream).values()], async (group) => {
           for (const [index, receipt] of (await record(group, true)).entries()) {
             receipts.set(group[index]!, receipt)
           }
         })
       }
-      return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'erased' })
+      return callbacks.map((callback) => receipts.get(callback)!)
     },
   }
 }
@@ -164,4 +165,4 @@ const toOnAirWrite = (onAir: ValidOnAirCallback): CallbackWrite => ({ kind: 'on-
 const hasContent = (report: ValidOnAirCallback): boolean =>
   (report.type === 'SeatsChanged' ? report.data.seats : report.data.accounts).length > 0
 
-const isInStream = ({ kind }: CallbackReceipt): boolean => kind === 'recorded' || kind === 'duplicate'
+const isInStream = ({ kind, cause }: CallbackReceipt): boolean => kind === 'recorded' || (kind === 'duplicate' && !cause)

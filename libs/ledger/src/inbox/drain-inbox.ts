@@ -4,14 +4,14 @@ import { forEachConcurrent } from '#async'
 import type { ParsedCallback } from '#live-engine'
 import { LogReplacedError, markErrorAsSensitive, StoreUnavailableError, StreamAccessDeniedError } from '#store'
 import { getCallbackLane, getCallbackStream } from '../callbacks/parse-callback.js'
-import type { CallbackReceipt, ImportReceipt } from '../callbacks/receipt.js'
+import type { CallbackReceipt } from '../callbacks/receipt.js'
 import type { CallbackReceiver } from '../callbacks/receive-callbacks.js'
 import { retryIfDenied } from '../callbacks/retry-if-denied.js'
 import type { InboxEntry } from './inbox-file.js'
 import type { Inbox } from './inbox.js'
 
 export interface DrainedCallback extends InboxEntry {
-  readonly receipt: ImportReceipt
+  readonly receipt: CallbackReceipt
 }
 
 export interface DrainOptions {
@@ -41,29 +41,20 @@ const pageSize = 500
  */
 export const drainInbox = async (options: DrainOptions): Promise<void> => {
   const { inbox, receiver, sdkAppId } = options
-  const { oldestReceivedAt } = inbox.backlog
-  if (oldestReceivedAt === null) {
-    return
-  }
-
   let drainedCount = 0
   // The first page does not count, because it may have waited for the outage to end.
   let slowStartEndsAt = Infinity
   while (inbox.hasBacklog && !options.signal?.aborted) {
-    // A slow append may have succeeded after its callback went to the inbox, and an erasure may since have changed the event's ID.
-    const isErased = await receiver.loadErased(oldestReceivedAt)
     const isSlowStart = drainedCount < slowStart.callbacks && performance.now() < slowStartEndsAt
     const entries = inbox.readOldest(isSlowStart ? slowStart.pageSize : pageSize)
     if (entries.length === inbox.backlog.waiting) {
       options.onLastPage?.()
     }
     const callbacks = entries.map(({ callback }) => receiver.parse(callback))
-    const receipts = new Map<ParsedCallback, ImportReceipt>()
+    const receipts = new Map<ParsedCallback, CallbackReceipt>()
     for (const [index, callback] of callbacks.entries()) {
       const receivedFor = entries[index]!.sdkAppId
-      if (isErased(callback)) {
-        receipts.set(callback, { kind: 'erased' })
-      } else if (receivedFor !== sdkAppId) {
+      if (receivedFor !== sdkAppId) {
         receipts.set(callback, await receiver.quarantine(callback, `it was received for another application (${receivedFor})`))
       }
     }

@@ -4,8 +4,13 @@ import { derivePresenceEventId, withAccounts } from './on-air-streams.js'
 
 type OnAirCallback = SeatsCallback | PresenceCallback
 
-const getEventId = (callback: OnAirCallback): string => (callback.type === 'SeatsChanged' ? callback.id : derivePresenceEventId(callback))
+export const getOnAirEventId = (callback: OnAirCallback): string =>
+  callback.type === 'SeatsChanged' ? callback.id : derivePresenceEventId(callback)
 const getAccountEventId = (callback: PresenceCallback, account: string): string => derivePresenceEventId(withAccounts(callback, [account]))
+
+/** Returns the IDs that the events of a member callback have if each account is recorded separately. */
+export const listAccountEventIds = (callback: OnAirCallback): readonly string[] =>
+  callback.type === 'PresenceChanged' ? callback.data.accounts.map((account) => getAccountEventId(callback, account)) : []
 
 /**
  * Finds duplicates by event ID, which also works for events that can no longer be read from their stream.
@@ -18,9 +23,7 @@ export const removeRecordedReports = async (
   { findRecorded }: HiddenEventLookup,
   callbacks: readonly OnAirCallback[],
 ): Promise<readonly (OnAirCallback | undefined)[]> => {
-  const accountEventIds = callbacks.flatMap((callback) =>
-    callback.type === 'PresenceChanged' ? callback.data.accounts.map((account) => getAccountEventId(callback, account)) : [],
-  )
+  const accountEventIds = callbacks.flatMap(listAccountEventIds)
   const recordedAccountIds = accountEventIds.length > 0 ? await findRecorded(accountEventIds) : new Set()
   const remainders = callbacks.map((callback) => {
     if (callback.type === 'SeatsChanged') {
@@ -29,6 +32,6 @@ export const removeRecordedReports = async (
     const newAccounts = callback.data.accounts.filter((account) => !recordedAccountIds.has(getAccountEventId(callback, account)))
     return withAccounts(callback, newAccounts)
   })
-  const recordedIds = await findRecorded(remainders.map(getEventId))
-  return remainders.map((callback) => (recordedIds.has(getEventId(callback)) ? undefined : callback))
+  const recordedIds = await findRecorded(remainders.map(getOnAirEventId))
+  return remainders.map((callback) => (recordedIds.has(getOnAirEventId(callback)) ? undefined : callback))
 }

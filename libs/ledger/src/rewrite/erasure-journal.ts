@@ -22,7 +22,7 @@ export const erasureJournalStream = 'erasing'
  * The stream that gets a marker event whenever an erasure is resumed. The markers cannot go in the journal stream, because its revisions
  * are used to number the aliases of erased accounts.
  */
-const resumedStream = 'resumedErasures'
+export const resumedStream = 'resumedErasures'
 /** The stream that lists finished retention batches, so that startup does not have to search the log for their events. */
 const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20

@@ -135,9 +135,9 @@ describe('the callback intake', () => {
 
   it('drops the callbacks that are erased during a drain, and scans the log only once', async () => {
     const erase = async (roomId: string): Promise<void> => {
-      const metadata = { source: 'callback', occurredAt: new Date(time).toISOString(), erasure: { id: roomId } }
+      const metadata = { source: 'callback', occurredAt: new Date(time).toISOString(), actor: { id: 'erased:1' }, erasure: { id: roomId } }
       await store.append(`room-${roomId}`, [{ id: randomUUID(), type: 'RoomCreated', data: { roomId }, metadata }], 'any')
-      await store.append('erasures', [createNonRoomEvent('ErasureRequested', { erasureId: roomId }, now())], 'any')
+      await store.append('erasing', [createNonRoomEvent('ErasureBegun', { erasureId: roomId }, now())], 'any')
       store.invalidation.invalidate([`room-${roomId}`])
     }
     // Rooms 0 and 20 begin the first two pages.

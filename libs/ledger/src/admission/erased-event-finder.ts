@@ -1,0 +1,119 @@
+import { LRUCache } from 'lru-cache'
+import { KeyedMutex, yieldIfBusy } from '#async'
+import type { AuditLog } from '#audit'
+import { toUnixMs } from '#live-engine'
+import { listErasedCallbackTimes, maxVendorClockLeadMs, noCallbackTime } from '#room'
+import type { EventLog, EventToAppend, JsonObject, RecordedEvent } from '#store'
+import { getCallbackEvidence } from '../stored-events/stored-callback.js'
+import { readOptionalStream } from '../stored-events/stream-pages.js'
+import { callbackStreams } from '../streams.js'
+import type { ErasureBounds } from './erasure-tracker.js'
+
+export type EventIndex = Pick<AuditLog, 'readEvents' | 'indexOf' | 'position' | 'status'>
+
+/** The details of a callback that an erasure keeps, apart from its time. */
+export interface CallbackRemainder {
+  /** The event type if the callback is stored in a room's streams. Otherwise, the vendor's callback command. */
+  readonly command: string
+  readonly roomId: string
+  /** Only a room's events have data and an actor. */
+  readonly data?: JsonObject
+  readonly actor?: unknown
+}
+
+export const toRemainder = (event: EventToAppend): CallbackRemainder => {
+  const { type, data, metadata } = event
+  if (typeof data['roomId'] === 'string') {
+    return { command: type, roomId: data['roomId'], data, actor: (metadata['actor'] as JsonObject | undefined)?.['id'] }
+  }
+  return { command: String(data['command']), roomId: getCallbackEvidence(event)?.roomId ?? '' }
+}
+
+/** A set of erased callbacks, by time. */
+class ErasedCallbacks {
+  /** The remainders are serialized, so that a host's many identical gifts take the space of one. */
+  readonly #remaindersByTime = new Map<string, Set<string>>()
+
+  add(event: RecordedEvent): void {
+    for (const time of listErasedCallbackTimes(event)) {
+      const remainders = this.#remaindersByTime.get(time) ?? new Set<string>()
+      this.#remaindersByTime.set(time, remainders.add(JSON.stringify(toRemainder(event))))
+    }
+  }
+
+  listAt(time: string): readonly CallbackRemainder[] {
+    return Array.from(this.#remaindersByTime.get(time) ?? [], (json) => JSON.parse(json) as CallbackRemainder)
+  }
+}
+
+export interface ErasedEventQuery {
+  readonly times: readonly string[]
+  readonly eventIds: readonly string[]
+  /** False if a time says nothing about when its callback may have been recorded. */
+  readonly areTimesPlausible: boolean
+}
+
+/** How long the result of a scan stays cached after its last use. */
+const scanTtlMs = 60_000
+
+/** Finds erased callbacks in the event index. Only where the index cannot answer does it read the log, once for many callbacks. */
+export class ErasedEventFinder {
+  readonly #log: EventLog
+  readonly #index: EventIndex | undefined
+  readonly #mutex = new KeyedMutex()
+  readonly #scans = new LRUCache<'scan', { readonly erased: ErasedCallbacks; readonly version: number }>({
+    max: 1,
+    ttl: scanTtlMs,
+    ttlAutopurge: true,
+  })
+
+  constructor(log: EventLog, index: EventIndex | undefined) {
+    this.#log = log
+    this.#index = index
+  }
+
+  /**
+   * @returns at least the erased callbacks with these times, and those of the IDs that the index found unchanged
+   * @throws StoreUnavailableError
+   */
+  async find({ times, eventIds, areTimesPlausible }: ErasedEventQuery, bounds: ErasureBounds) {
+    const found = { erased: new ErasedCallbacks(), recordedIds: new Set<string>() }
+    const index = this.#index
+    // All callbacks without a time share one key, so the index would read them again for each batch of an import.
+    if (index && (index.position() >= bounds.position || index.status().caughtUp) && !times.includes(noCallbackTime)) {
+      // While an erasure runs, the index still lists a rewritten event under its old ID.
+      for await (const event of index.readEvents([{ eventIds }, { erasedCallbackTimes: times }], { upTo: bounds.position })) {
+        found.erased.add(event)
+        found.recordedIds.add(event.id)
+      }
+      return found
+    }
+    const latestErasedMs = Date.parse(bounds.recordedAt) + maxVendorClockLeadMs
+    if (areTimesPlausible && times.every((time) => (toUnixMs(time) ?? 0) > latestErasedMs)) {
+      return found
+    }
+    return { ...found, erased: await this.#mutex.runExclusive('scan', () => this.#scan()) }
+  }
+
+  /** Reads the whole log, or only the streams that were rewritten since the last call. */
+  async #scan(): Promise<ErasedCallbacks> {
+    const { invalidation } = this.#log
+    const { version } = invalidation
+    const previous = this.#scans.get('scan')
+    const streams = previous ? invalidation.listOutdated(previous.version) : 'all'
+    const erased = previous && streams !== 'all' ? previous.erased : new ErasedCallbacks()
+    const isCallbackStream = (stream: string): boolean => callbackStreams.some((prefix) => stream.startsWith(prefix))
+    const sources =
+      streams === 'all'
+        ? [this.#log.readAll({ prefixes: callbackStreams })]
+        : streams.filter(isCallbackStream).map((stream) => readOptionalStream(this.#log, stream))
+    for (const events of sources) {
+      for await (const event of events) {
+        erased.add(event)
+        await yieldIfBusy()
+      }
+    }
+    this.#scans.set('scan', { erased, version })
+    return erased
+  }
+}
