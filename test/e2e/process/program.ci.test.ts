@@ -38,7 +38,7 @@ describe('room-ledger serve', () => {
         headers: { 'Content-Type': 'application/json', Origin: url! },
         body: JSON.stringify({ apiKey }),
       })
-      expect(await session.json()).toMatchObject({ sandbox: true, user: { id: 'try' } })
+      expect(await session.json()).toMatchObject({ sandbox: true, user: { id: 'demo-key' } })
 
       const lastWeek = new URLSearchParams({ owner: 'maya', from: new Date(Date.now() - 7 * 24 * 3_600_000).toISOString() })
       const fetchSummary = () => fetch(`${url}/v1/broadcasts/summary?${lastWeek}`, { headers: { Authorization: `Bearer ${apiKey}` } })

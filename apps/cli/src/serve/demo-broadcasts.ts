@@ -91,11 +91,12 @@ const listCallbacks = ({ roomId: RoomId, roomName, owners, totals, ...extras }: 
 
   const [TotalViewers, TotalGiftsSent, TotalGiftCoins, TotalUniqueGiftSenders, TotalLikesReceived] = totals
   const Statistic = { TotalViewers, TotalGiftsSent, TotalGiftCoins, TotalUniqueGiftSenders, TotalLikesReceived }
+  const RoomInfo = { RoomId, Owner_Account: owner }
   if (extras.hostLeftEarly) {
     addSeatCallback(minute - idleMinutes, 0)
-    addRoomCallback(minute, 'DestroyRoom', '@TIM#SYSTEM', { RoomId, EventType: 'DestroyBySystem', Statistic })
+    addRoomCallback(minute, 'DestroyRoom', '@TIM#SYSTEM', { RoomId, EventType: 'DestroyBySystem', RoomInfo, Statistic })
   } else {
-    addRoomCallback(minute, 'DestroyRoom', owner, { RoomId, EventType: 'DestroyByUser', Statistic })
+    addRoomCallback(minute, 'DestroyRoom', owner, { RoomId, EventType: 'DestroyByUser', RoomInfo, Statistic })
   }
   return callbacks.toSorted(([a], [b]) => a - b)
 }

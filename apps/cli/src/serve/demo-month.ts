@@ -65,8 +65,12 @@ const planBroadcast = (rank: number, daysAgo: number, now: number): DemoBroadcas
  * @param now Unix milliseconds
  * @returns lines for `POST /v1/callbacks/import`, with the oldest broadcast first
  */
-export const createDemoMonth = (now: number): readonly string[] =>
-  Array.from({ length: dayCount }, (_, daysAgo) => hosts.flatMap((_host, rank) => planBroadcast(rank, daysAgo, now) ?? []))
+export const createDemoMonth = (now: number): readonly string[] => {
+  const lines = Array.from({ length: dayCount }, (_, daysAgo) => hosts.flatMap((_host, rank) => planBroadcast(rank, daysAgo, now) ?? []))
     .flat()
     .toSorted((a, b) => a.start - b.start)
     .flatMap(toImportLines)
+  // The last handover loses its callback, so that the audit pages have an unreported change to show.
+  const lostLine = lines.findLast((line) => line.includes('Live.CallbackAfterChangeOwner'))
+  return lines.filter((line) => line !== lostLine)
+}

@@ -117,7 +117,9 @@ const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: 
     },
   )
   const file = join(dataDir, 'sandbox-api-keys.json')
-  const keys = [{ id: 'try', sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }]
+  // A directory from 0.3.0 or earlier keeps its key's ID, because webhooks and idempotency keys belong to that ID.
+  const id = (await readFile(file, 'utf8').catch(() => '')).includes('"try"') ? 'try' : 'demo-key'
+  const keys = [{ id, sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }]
   await writeFile(file, `${JSON.stringify(keys, null, 2)}\n`, { mode: 0o600 })
   return { file, secret }
 }
