@@ -88,6 +88,8 @@ describe('a service with optional command and callback settings', () => {
     // The confirmation arrives at the path with the secret, which is where this sandbox sends its callbacks.
     const creation = await steps.create('why', { reason: 'opening' }).set('Idempotency-Key', 'why-1').set('Prefer', 'wait=10')
     expect(creation.body).toMatchObject({ status: 'confirmed', reason: 'opening', confirmation: { source: 'callback' } })
+    const misplaced = await world.api('delete', '/v1/rooms/why').send({ reason: 'closing time' }).expect(400)
+    expect(misplaced.body.detail).toMatch(/^reason .* only query parameters/)
     const deletion = await world.api('delete', '/v1/rooms/why?reason=closing%20time').set('Prefer', 'wait=10')
     expect(deletion.body).toMatchObject({ status: 'confirmed', reason: 'closing time' })
   })

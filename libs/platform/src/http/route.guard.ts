@@ -31,7 +31,8 @@ export class RouteGuard implements CanActivate {
       rejectIfAny(queryParameters, 'is not recognized: this endpoint accepts no query parameters')
     }
     if (!accepts(RouteParamtypes.BODY)) {
-      rejectIfAny(bodyFields, 'is not recognized: this endpoint accepts no body')
+      const hint = accepts(RouteParamtypes.QUERY) ? ', only query parameters' : ''
+      rejectIfAny(bodyFields, `is not recognized: this endpoint accepts no body${hint}`)
     }
     return true
   }
