@@ -18,7 +18,7 @@ const singleFilePage: Plugin = {
       throw new Error('The bundle does not contain verify.js.')
     }
     delete bundle['verify.js']
-    const style = read('page.css')
+    const style = read('page.css') + read('report.css')
     const cspHash = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`
     const policy = `default-src 'none'; script-src ${cspHash(script.code)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'`
     const page = read('page.html')

@@ -82,6 +82,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     it('offers the files for verifying an export offline', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
       const integrity = page.getByRole('region', { name: 'Verify without this service' })
+      await integrity.getByText('Separate files').click()
       const files = { 'Download key': 'key.txt', 'Download checkpoint': 'checkpoint.txt', 'Download verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
         const [download] = await Promise.all([

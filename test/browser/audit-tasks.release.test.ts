@@ -83,7 +83,7 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
     it('lists and downloads every owner change of the last quarter, and filters by who made it', async () => {
       const page = await openTab('Owner changes')
       await page.getByText(`${changes.length + 2} owner changes`).waitFor()
-      await page.getByRole('row', { name: /Unknown.*mallory.*Not reported/ }).waitFor()
+      await page.getByRole('row', { name: /Last known owner.*mallory.*Not reported/ }).waitFor()
       await expectAccessible(page)
       await page.getByLabel('Period').selectOption('Last quarter')
       await page.getByText(`${changes.length} owner changes`).waitFor()
@@ -98,7 +98,7 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
       const page = await openTab('People')
       await page.getByLabel('Person').fill('staff')
       await page.getByRole('button', { name: staff }).click()
-      await page.getByRole('row', { name: /Owner change requested.*T-4711.*confirmed/i }).waitFor()
+      await page.getByRole('row', { name: /Owner change requested.*New owner: .*T-4711.*all.*confirmed/i }).waitFor()
       await expectAccessible(page)
       expect((await downloadCsv(page)).map(({ status }) => status)).toEqual(['rejected', 'confirmed', 'confirmed'])
     })
@@ -124,18 +124,47 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
         .textContent())!
       expect(result).toMatch(/^Verified.*consistent with the older checkpoint/)
       expect(result).toContain(`${fingerprint}Compare the fingerprint`)
-      expect(result.match(/ passed /g)).toHaveLength(changes.length)
+      expect(await page.locator('tbody tr').count()).toBe(changes.length)
+      expect(readdirSync(directory)).not.toContain('verify.mjs')
+      await expectAccessible(page)
     })
 
-    it("verifies a room's export against the checkpoint from the Integrity page", async () => {
+    it("verifies a room's evidence against the checkpoint from the Integrity page", async () => {
       const page = await openTab('Integrity')
+      await page.getByText('Separate files').click()
       const checkpoint = readFileSync(await download(page.getByRole('button', { name: 'Download checkpoint' })), 'utf8')
       await page.goto(`${setup.world.url}/audit?room=stage&at=${new Date().toISOString()}`)
-      const file = await download(page.locator('[href*=consistentWith]', { hasText: 'Export with proof' }))
+      await page.getByRole('link', { name: 'Prepare evidence' }).click()
+      await page.getByText('gift totals').waitFor()
+      await page.getByLabel('Earlier checkpoint (optional)').fill(checkpoint)
+      const file = await download(page.getByRole('button', { name: 'Download evidence' }))
+      await page.getByRole('link', { name: 'Look up and verify' }).click()
       await page.getByText('Options').click()
       await page.getByLabel('Earlier checkpoint').fill(checkpoint)
       await page.getByLabel('Export to verify').setInputFiles(file)
       expect(await page.getByRole('alert').textContent()).toMatch(/^Verified.*consistent with the older checkpoint/)
+    })
+
+    it('prints the period and the ledger instead of the filter fields', async () => {
+      const page = await openTab('Owner changes')
+      await page.getByLabel('Period').selectOption('Last quarter')
+      await page.emulateMedia({ media: 'print' })
+      await page.getByText(/^From .+ until .+ Times are in/).waitFor()
+      await page.getByText(/^Ledger room-ledger.+ The latest checkpoint covers/).waitFor()
+      expect(await page.getByLabel('Period').isVisible()).toBe(false)
+    })
+
+    it('limits the anomalies and the access log to a period', async () => {
+      const page = await openTab('Anomalies')
+      await page.getByRole('table').waitFor()
+      await page.getByLabel('Period').selectOption('Last quarter')
+      await page.getByText('No anomalies match these filters.').waitFor()
+      await page.getByRole('link', { name: 'Access log' }).click()
+      await page.getByRole('button', { name: 'Show' }).click()
+      await page.getByRole('table').waitFor()
+      await page.getByLabel('Period').selectOption('Last quarter')
+      await page.getByText('No requests match these filters.').waitFor()
+      await expectAccessible(page)
     })
 
     it("preserves a case's records against an erasure", async () => {

@@ -100,9 +100,9 @@ withRequiredPrograms(['chromium'], 'the console with a realistic ledger', () => 
       await region('Owner trail').getByText('Imported').first().waitFor()
       const picker = page.getByLabel('Broadcast', { exact: true })
       expect(await picker.locator(`[value="${life}"]`).textContent()).toMatch(/^Broadcast \d+ · \d+ \w+ \d{4}, \d\d:\d\d · \d+ handover/)
-      for (const name of ['Printable report', 'Export evidence']) {
-        await setup.world.api('get', (await page.getByRole('link', { name }).getAttribute('href'))!).expect(200)
-      }
+      const getHref = async (name: string) => (await page.getByRole('link', { name }).getAttribute('href'))!
+      await setup.world.api('get', await getHref('Printable report')).expect(200)
+      expect(await getHref('Prepare evidence')).toContain('/audit/evidence?roomId=')
       await picker.selectOption('All broadcasts')
       const { items } = await get(`/v1/rooms/${encodeURIComponent(roomId)}/owners`)
       await expect.poll(() => region('Owner trail').getByRole('table').getAttribute('aria-rowcount')).toBe(String(items.length + 1))

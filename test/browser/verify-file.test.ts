@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { createWriteStream } from 'node:fs'
-import { mkdtemp, rm, utimes, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
+import { pathToFileURL } from 'node:url'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { build, preview, type PreviewServer } from 'vite'
@@ -12,10 +13,11 @@ import {
   generateKey,
   createSigner,
   getVerifierString,
+  listReportLines,
   withErasure,
 } from '../../libs/audit/test/export/support/export-fixture.js'
-import { chineseMessages } from '../../apps/console/src/verifying/chinese.js'
-import { englishMessages, describeVerdict, formatVerifierMessage, writeNdjson } from '#audit/export'
+import { createZip } from '../../libs/audit/test/export/support/zip.js'
+import { formatVerifierMessage, writeNdjson } from '#audit/export'
 import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
@@ -29,7 +31,6 @@ interface VerificationResult {
   readonly english: readonly string[]
   readonly chinese: readonly string[]
   readonly progress: readonly number[]
-  readonly took: number
   readonly maxTask: number
 }
 
@@ -39,13 +40,6 @@ const editLines = (text: string, change: (lines: string[]) => void): string => {
   change(lines)
   return lines.slice(1).join('\n')
 }
-
-it("the verifier's Chinese messages use only placeholders that also appear in the English messages", () => {
-  const unknownPlaceholders = Object.entries(chineseMessages).flatMap(([code, text]) =>
-    (text.match(/\{\w+\}/g) ?? []).filter((placeholder) => !englishMessages[code as keyof typeof englishMessages].includes(placeholder)),
-  )
-  expect(unknownPlaceholders).toEqual([])
-})
 
 withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
   describe('verifying an export in a browser', () => {
@@ -57,15 +51,17 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
       await page.setInputFiles('input', file)
       return verifyChosen(trustOptions, abortAt)
     }
-    const verifyChosen = (trustOptions: object = {}, abortAt?: number): Promise<VerificationResult> =>
-      page.evaluate(
-        ([trustOptions, abortAt]) =>
-          (globalThis as unknown as { verifyChosen: (...args: unknown[]) => Promise<VerificationResult> }).verifyChosen(
-            trustOptions,
-            abortAt,
-          ),
-        [{ keys, ...trustOptions }, abortAt] as const,
+    const verifyChosen = async (trustOptions: object = {}, abortAt?: number): Promise<VerificationResult> => {
+      const { verdict, failure, ...measurements } = await page.evaluate(
+        (args) => globalThis.verifyChosen(...args),
+        [{ keys, ...trustOptions }, abortAt],
       )
+      if (failure) {
+        return { ...measurements, is: failure.code, english: [formatVerifierMessage(failure)] }
+      }
+      const is = verdict.ok ? 'verified' : 'not-verified'
+      return { ...measurements, is, english: listReportLines(verdict), chinese: listReportLines(verdict, 'zh') }
+    }
     const verifyText = async (text: string, trustOptions?: object, name = 'export.ndjson'): Promise<VerificationResult> => {
       await writeFile(join(directory, name), text)
       return verify(join(directory, name), trustOptions)
@@ -97,14 +93,14 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
     it('verifies a genuine export and reports the result in English and Chinese', async () => {
       expect(await verifyText(await ledger.export())).toMatchObject({
         is: 'verified',
-        english: [
+        english: expect.arrayContaining([
           'Verified: 30 events. This is the complete ledger ledger.example/1, which had 30 events at the time of the export.',
           expect.stringMatching(/^Root hash: /),
-        ],
-        chinese: [
+        ]),
+        chinese: expect.arrayContaining([
           '已验证：30 个事件。这是账本 ledger.example/1 的完整内容，导出时账本共有 30 个事件。',
           expect.stringMatching(/^根哈希：/),
-        ],
+        ]),
       })
     })
 
@@ -122,7 +118,7 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
       const { is, english } = await verifyText(text)
       expect(is).toBe('not-verified')
       expect(english).toContainEqual(expect.stringMatching(expectedMessage))
-      expect(english).toEqual(describeVerdict(await ledger.verify(text)).map((message) => formatVerifierMessage(message)))
+      expect(english).toEqual(listReportLines(await ledger.verify(text)))
     })
 
     it('reports how many events were erased, and when', async () => {
@@ -131,10 +127,10 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
         ledger.signer,
       )
       const { is, english, chinese } = await verifyText(await erasedLedger.export())
-      expect([is, english.at(-1), chinese.at(-1)]).toEqual([
+      expect([is, english, chinese]).toEqual([
         'verified',
-        '6 events were erased on 2026-03-01.',
-        '2026-03-01 删除了 6 个事件的内容。',
+        expect.arrayContaining(['6 events were erased on 2026-03-01.']),
+        expect.arrayContaining(['2026-03-01 删除了 6 个事件的内容。']),
       ])
     })
 
@@ -195,7 +191,41 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
     })
 
     it('propagates an unexpected verifier error to the page', async () => {
-      await expect(verifyText('', { keys: null })).rejects.toThrow('TypeError')
+      expect(await verifyText('', { keys: null })).toMatchObject({ is: 'cannot-run', english: [expect.stringContaining('TypeError')] })
+    })
+
+    describe('on the offline page', () => {
+      const select = async (buffer: Buffer, initScript = '0') => {
+        const offlinePage = await browser.open()
+        await offlinePage.addInitScript(initScript)
+        await offlinePage.goto(pathToFileURL('libs/audit/verify.html').href)
+        await offlinePage.getByLabel('Export to verify').setInputFiles({ name: 'attachment', mimeType: 'application/zip', buffer })
+        return offlinePage.getByRole('article')
+      }
+      const createEvidence = async () =>
+        createZip({ 'public-key.txt': keys[0]!, 'export.ndjson': await ledger.export({ types: ['OwnerChanged'] }) })
+
+      it('turns a ZIP file into a report with a table, a CSV file, and a translation', async () => {
+        const report = await select(await createEvidence())
+        expect(await report.innerText()).toMatch(/^Verified[^]*What may be missing[^]*Technical details$/)
+        expect(await report.getByRole('row').count()).toBe(31)
+        const [download] = await Promise.all([report.page().waitForEvent('download'), report.getByText('Save as CSV').click()])
+        expect(await readFile(await download.path(), 'utf8')).toContain(',r2,account-29,account-30,')
+        await report.page().getByRole('button', { name: '中文' }).click()
+        expect(await report.innerText()).toMatch(/^已验证/)
+      })
+
+      it.each([
+        ['delete Map.groupBy; delete String.prototype.isWellFormed', /^Verified/],
+        ['delete Array.prototype.toSorted', /^The file could not be checked\s+The verifier cannot run/],
+        ['delete globalThis.DecompressionStream', /^The file could not be checked[^]*Extract it/],
+      ])('does not reject a genuine file after "%s"', async (initScript, expected) => {
+        expect(await (await select(await createEvidence(), initScript)).innerText()).toMatch(expected)
+      })
+
+      it('asks for the key of a single export', async () => {
+        expect(await (await select(Buffer.from(await ledger.export()))).innerText()).toContain('public key is missing')
+      })
     })
 
     describe('with a 20 MB export', () => {
@@ -220,7 +250,7 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
       })
 
       it('terminates the worker when verification is canceled', async () => {
-        await expect(verify(getLargeFile(), trustOptions, 1)).rejects.toThrow('canceled by the user')
+        await expect(verify(getLargeFile(), trustOptions, 0)).rejects.toThrow('canceled by the user')
         await expect.poll(() => page.workers().length).toBe(0)
       })
     })

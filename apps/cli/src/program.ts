@@ -188,13 +188,15 @@ export const createProgram = (): Command => {
   program
     .command('verify')
     .description('Verify offline that an export is authentic and unmodified. See docs/how-to/verify-an-export.md')
-    .argument('<export>', 'the NDJSON export file, or - for standard input')
-    .requiredOption('--key <key>', "the ledger's public key: a verifier string, or a file that contains one or a PEM key")
+    .argument('<export>', 'an evidence ZIP file, an NDJSON export, or - for an export on standard input')
+    .option('--key <key>', "the ledger's public key: a verifier string, or a file that contains one or a PEM key (default: the ZIP file's)")
     .option('--checkpoint <file>', 'an older checkpoint that the export must be consistent with')
     .option('--rotations <file>', 'the response of GET /v1/audit/public-keys, which links an old key to the current one')
     .option('--origin <name>', 'the origin of the ledger that a PEM key belongs to')
     .option('--allow-unsealed', 'accept an export that has no seal, even though events may be missing from it')
     .option('--all-owner-changes', 'list every owner change, instead of the first 20')
+    .option('--csv <file>', 'save the owner changes to a new CSV file')
+    .option('--language <language>', 'the language of the report: en or zh')
     .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
     .action(
       lazy(async () => {

@@ -4,14 +4,16 @@ import { verifyExportFile } from './verify.js'
 
 // The standalone version of `room-ledger verify`. `npm run verifier` bundles it into one file that needs only Node.
 
-const usage = `node verify.mjs EXPORT.ndjson --key KEY [options]
-  EXPORT.ndjson: the export, or - for standard input
-  --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key
+const usage = `node verify.mjs FILE [options]
+  FILE: an evidence ZIP file, an NDJSON export, or - for an export on standard input
+  --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
   --checkpoint FILE: an older checkpoint that the export must be consistent with
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
   --all-owner-changes: list every owner change, instead of the first 20
+  --csv FILE: save the owner changes to a new CSV file
+  --language en|zh: the language of the report
 Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.`
 
 const stringOption = { type: 'string' } as const
@@ -25,6 +27,8 @@ const parseCommandLine = () => {
         checkpoint: stringOption,
         rotations: stringOption,
         origin: stringOption,
+        csv: stringOption,
+        language: stringOption,
         'allow-unsealed': { type: 'boolean' },
         'all-owner-changes': { type: 'boolean' },
       },
@@ -37,10 +41,10 @@ const parseCommandLine = () => {
 await runCommand(() => {
   const {
     positionals: [file, ...extraArguments],
-    values: { key, 'allow-unsealed': allowUnsealed, 'all-owner-changes': allOwnerChanges, ...options },
+    values: { 'allow-unsealed': allowUnsealed, 'all-owner-changes': allOwnerChanges, ...options },
   } = parseCommandLine()
-  if (file === undefined || extraArguments.length > 0 || key === undefined) {
+  if (file === undefined || extraArguments.length > 0) {
     throw new UserError(usage)
   }
-  return verifyExportFile(file, { key, allowUnsealed, allOwnerChanges, ...options })
+  return verifyExportFile(file, { allowUnsealed, allOwnerChanges, ...options })
 }, 2)

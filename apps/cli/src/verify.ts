@@ -1,31 +1,36 @@
-import { createReadStream, existsSync, statSync } from 'node:fs'
+import { createReadStream, existsSync, statSync, writeFileSync } from 'node:fs'
 import {
-  readExportLines,
-  createTrustedKeyLookup,
-  describeEvidence,
-  describeOtherFormat,
-  describeVerdict,
+  buildReport,
+  describeFailure,
+  findEvidenceFiles,
+  formatOwnerChangesCsv,
   formatVerifierMessage,
-  parseRotationStatements,
-  verifyExport,
-  type TrustedKeyLookup,
+  messageCatalogs,
+  verifyEvidence,
   type ExportVerdict,
+  type InputFile,
+  type ReportSection,
+  type TrustOptions,
 } from '#audit/export/verify'
-import type { ProgressCallback, ProgressRunner } from './progress.js'
+import type { ProgressRunner } from './progress.js'
 import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
 import { readFileOption } from './service-client.js'
 
 export interface VerifyOptions {
-  readonly key: string
+  readonly key?: string | undefined
   readonly checkpoint?: string | undefined
   readonly rotations?: string | undefined
   readonly origin?: string | undefined
   readonly allowUnsealed?: boolean | undefined
   readonly allOwnerChanges?: boolean | undefined
+  readonly csv?: string | undefined
+  readonly language?: string | undefined
 }
 
-/** More sentences than this would scroll the verdict off a terminal. */
-const defaultMaxOwnerChanges = 20
+/** More rows than this would scroll the verdict off a terminal. */
+const defaultMaxRows = 20
+/** A longer cell shifts the rest of its own row, instead of widening the whole table. */
+const maxColumnWidth = 28
 
 const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => {})
 
@@ -34,60 +39,81 @@ const withoutProgress: ProgressRunner = (_name, _total, work) => work(() => {})
  * @param runWithProgress reports progress in bytes. By default, no progress is shown.
  * @throws UserError if the export cannot be checked at all
  */
-export const verifyExportFile = async (file: string, options: VerifyOptions, runWithProgress = withoutProgress): Promise<number> => {
-  const { checkpoint, allowUnsealed } = options
-  const old = checkpoint === undefined ? undefined : readFileOption(['--checkpoint', checkpoint])
-  const trust = loadTrustedKeys(options)
-  const size = file === '-' ? undefined : statSync(file, { throwIfNoEntry: false })?.size
-  const verdict = await runWithProgress('Verifying', size, (advance) =>
-    verifyExport(readExportLines(readChunks(file, advance)), { trust, old, allowUnsealed }),
-  )
-  if (!verdict.isExport) {
-    throw new UserError(formatVerifierMessage(describeOtherFormat(file === '-' ? 'Standard input' : file)))
+export const verifyExportFile = async (path: string, options: VerifyOptions, runWithProgress = withoutProgress): Promise<number> => {
+  const { language = 'en', csv, allOwnerChanges } = options
+  if (language !== 'en' && language !== 'zh') {
+    throw new UserError('--language must be en or zh')
   }
-  print(formatVerdict(verdict, options.allOwnerChanges ? Infinity : defaultMaxOwnerChanges))
-  return verdict.ok ? 0 : 1
-}
-
-const loadTrustedKeys = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup => {
-  // The value of `--key` is either a file name or the public key itself, in its one-line form (a verifier string).
-  const isVerifierString = /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key)
-  const result = createTrustedKeyLookup(
-    isVerifierString ? key : readFileOption(['--key', key]),
-    rotations === undefined ? [] : readRotations(rotations),
-    origin,
-  )
-  if (!result.ok) {
-    throw new UserError(`--key: ${result.why}`)
-  }
-  return result.trust
-}
-
-const readRotations = (file: string): readonly string[] => {
-  const statements = parseRotationStatements(readFileOption(['--rotations', file]))
-  if (!statements) {
-    throw new UserError(`--rotations: ${file} is not a response from GET /v1/audit/public-keys`)
-  }
-  return statements
-}
-
-/** @param file a path, or `-` for standard input */
-async function* readChunks(file: string, advance: ProgressCallback): AsyncGenerator<Buffer> {
-  const chunks: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
   try {
-    for await (const chunk of chunks) {
-      yield chunk
-      advance(chunk.length)
+    const trusted = readTrustOptions(options)
+    const files = await findEvidenceFiles([openInputFile(path)])
+    const verdict = await runWithProgress('Verifying', files.exportFile.size, (advance) => verifyEvidence(files, trusted, advance))
+    if (csv !== undefined && verdict.ok) {
+      saveCsv(csv, verdict)
     }
+    const { headline, sections } = buildReport(verdict, language, allOwnerChanges ? Infinity : defaultMaxRows)
+    print(`${[toSingleLine(headline), ...sections.flatMap(formatSection)].join('\n')}\n`)
+    return verdict.ok ? 0 : 1
   } catch (error) {
-    throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
+    // Any other error would exit with code 1, which means that the export is not genuine.
+    throw error instanceof UserError ? error : new UserError(formatVerifierMessage(describeFailure(error), messageCatalogs[language]))
   }
 }
 
-const formatVerdict = (verdict: ExportVerdict, maxOwnerChanges: number): string => {
-  const sentences = [...describeVerdict(verdict), ...describeEvidence(verdict, maxOwnerChanges)].map(
-    (sentence, index) => `${index === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${formatVerifierMessage(sentence)}`,
-  )
-  // The report can quote untrusted text from the export.
-  return `${sentences.map(toSingleLine).join('\n')}\n`
+const readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }: VerifyOptions): TrustOptions => ({
+  keys: key === undefined ? undefined : [readKey(key)],
+  checkpoint: checkpoint === undefined ? undefined : readFileOption(['--checkpoint', checkpoint]),
+  rotations: rotations === undefined ? undefined : readFileOption(['--rotations', rotations]),
+  origin,
+  allowUnsealed,
+})
+
+/** The value of `--key` is either a file name or the public key itself, in its one-line form (a verifier string). */
+const readKey = (key: string): string => (/^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key) ? key : readFileOption(['--key', key]))
+
+/** @param path a path, or `-` for standard input */
+const openInputFile = (path: string): InputFile => {
+  if (path === '-') {
+    return { name: 'Standard input', size: undefined, read: () => process.stdin }
+  }
+  const toUserError = (error: unknown): UserError => new UserError(`${path} cannot be read (${getErrorCode(error)})`, { cause: error })
+  async function* read(start: number): AsyncGenerator<Buffer> {
+    try {
+      // A pipe rejects any offset, even 0.
+      yield* createReadStream(path, start > 0 ? { start } : {})
+    } catch (error) {
+      throw toUserError(error)
+    }
+  }
+  try {
+    const stats = statSync(path)
+    return { name: path, size: stats.isFile() ? stats.size : undefined, read }
+  } catch (error) {
+    throw toUserError(error)
+  }
+}
+
+const saveCsv = (path: string, { ownerChanges }: ExportVerdict): void => {
+  const { changes, limitation } = ownerChanges!
+  if (!changes) {
+    throw new UserError(`--csv: ${formatVerifierMessage(limitation!)}`)
+  }
+  try {
+    writeFileSync(path, formatOwnerChangesCsv(changes), { flag: 'wx', mode: 0o600 })
+  } catch (error) {
+    throw new UserError(`--csv: ${path} cannot be created (${getErrorCode(error)}). Choose a new file name.`, { cause: error })
+  }
+}
+
+const formatSection = ({ title, table, items = [], paragraphs = [] }: ReportSection): readonly string[] => [
+  ...(title === undefined ? [] : ['', title]),
+  ...(table ? alignColumns([table.columns, ...table.rows].map((row) => row.map(toSingleLine))) : []),
+  ...items.map((item) => `- ${toSingleLine(item)}`),
+  ...paragraphs.map(toSingleLine),
+]
+
+const alignColumns = (rows: readonly (readonly string[])[]): readonly string[] => {
+  const widths = rows[0]!.map((_, column) => rows.reduce((width, row) => Math.max(width, row[column]!.length), 0))
+  const pad = (cell: string, column: number): string => cell.padEnd(Math.min(widths[column]!, maxColumnWidth))
+  return rows.map((row) => row.map(pad).join('  ').trimEnd())
 }

@@ -1,12 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createPublicKey, hash } from 'node:crypto'
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createAuditSteps } from '../../support/audit-steps.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
 
 withRequiredPrograms(['python3'], 'the evidence download', () => {
   let world: World
@@ -29,9 +29,16 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     writeFileSync(join(cwd, 'evidence.zip'), await response.bytes())
     execFileSync('python3', ['-m', 'zipfile', '-e', 'evidence.zip', '.'], { cwd })
     const read = (name: string): string => readFileSync(join(cwd, name), 'utf8')
-    const args = /node (verify\.mjs.*)/.exec(read('README.txt'))![1]!.split(' ')
-    return { cwd, read, verify: () => spawnSync(process.execPath, args, { cwd, encoding: 'utf8' }) }
+    const readArgs = () => /node (verify\.mjs.*)/.exec(read('README.txt'))![1]!.split(' ')
+    return {
+      cwd,
+      read,
+      verify: () => spawnSync(process.execPath, readArgs(), { cwd, encoding: 'utf8' }),
+      verifyZip: (...args: string[]) => createAuditSteps(world).run(['verify', join(cwd, 'evidence.zip'), ...args]),
+    }
   }
+  /** Returns the rows of the printed table, with their cells separated by bars. */
+  const listRows = (stdout: string) => /Remarks\n([^]*?)\n\n/.exec(stdout)![1]!.replaceAll(/ {2,}/g, '|').split('\n')
 
   beforeAll(async () => {
     world = await createWorld()
@@ -51,18 +58,33 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     const [{ pem, fingerprint }] = (await world.api('get', '/v1/audit/public-keys')).body.items
     expect(status).toBe(0)
     expect(stdout).toContain('consistent with the older checkpoint')
-    expect(stdout).toContain('room managed passed from anna to ben. Requested by all for staff. Reason: "T-4711".')
+    expect(listRows(stdout)).toEqual([expect.stringContaining('|managed|anna|ben|Credential all for staff|Reason: "T-4711"')])
     expect(stdout).toContain(`${fingerprint}\nCompare the fingerprint with one that you obtained separately`)
     expect(fingerprint.replaceAll(' ', '')).toBe(hash('sha256', createPublicKey(pem).export({ type: 'spki', format: 'der' })))
   })
 
   it('lists the reported, unreported, and imported changes of a period', async () => {
     const { stdout } = (await download({ from: '2025-03-02', to: '2025-04-01' })).verify()
-    expect(stdout.split('\n').filter((line) => line.includes('passed'))).toEqual([
-      '2025-03-02T00:00:00.000Z: room show passed from noah to ida. Changed by moderator.',
-      expect.stringMatching(/^Between 2025-03-02\S+ and 2025-03-03\S+: room show passed to lena\. No callback reported/),
-      expect.stringMatching(/passed from lena to maya\..*imported from a file/),
+    expect(listRows(stdout)).toEqual([
+      '2025-03-02T00:00:00.000Z|show|noah|ida|moderator',
+      expect.stringMatching(/^between 2025-03-02\S+ and 2025-03-03\S+\|show\|ida \(last known\)\|lena\|Unknown\|No callback reported/),
+      '2025-03-03T00:00:00.000Z|show|lena|maya|moderator|Imported from a file.',
     ])
+  })
+
+  it('lists the same changes from evidence that discloses nothing else, and has no script', async () => {
+    const { cwd, read, verifyZip } = await download({ content: 'owner-changes', script: 'false' })
+    expect(listRows((await verifyZip('--csv', join(cwd, 'changes.csv'))).stdout)).toEqual(listRows((await download({})).verify().stdout))
+    expect(new Set(read('export.ndjson').match(/(?<="type":")\w+/g))).toEqual(new Set(['OwnerChanged', 'OwnerChangeRequested']))
+    expect(readdirSync(cwd).join() + read('README.txt')).not.toContain('.mjs')
+    expect(read('changes.csv')).toContain(',show,,lena,ida,')
+    expect(await verifyZip('--csv', join(cwd, 'changes.csv'))).toMatchObject({ code: 2 })
+  })
+
+  it("reports in Chinese, in the period's zone", async () => {
+    const { stdout } = await (await download({ roomId: 'show', from: '2025-03-01', zone: 'Asia/Jakarta' })).verifyZip('--language', 'zh')
+    expect(stdout).toMatch(/^已验证[^]*自 2025-03-01 00:00:00 \+07:00[^]*第 1 场直播/)
+    expect(stdout).not.toContain('unknown')
   })
 
   it('includes the access log only in the whole ledger', async () => {
@@ -72,13 +94,13 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
 
   it('infers no change from events that a filter has left out', async () => {
     const { stdout } = await createAuditSteps(world).verify('account=maya')
-    expect(stdout.match(/passed .*?\./g)).toEqual(['passed from maya to noah.', 'passed from lena to maya.'])
+    expect(listRows(stdout)).toEqual([expect.stringContaining('|maya|noah|'), expect.stringContaining('|lena|maya|')])
   })
 
   it('shows no owner change of an altered export', async () => {
     const { cwd, read, verify } = await download({ roomId: 'show' })
     writeFileSync(join(cwd, 'export.ndjson'), read('export.ndjson').replace('"to":"noah"', '"to":"eve"'))
-    expect(verify()).toMatchObject({ status: 1, stdout: expect.not.stringContaining('passed') })
+    expect(verify()).toMatchObject({ status: 1, stdout: expect.not.stringContaining('Owner changes') })
   })
 
   it('rejects an unusable checkpoint and an unknown room before the download begins', async () => {
@@ -94,7 +116,19 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     await world.restart({}, () => createAuditSteps(world).run(['rotate-key']))
     expect((await world.api('get', '/v1/audit/public-keys')).body.items).toHaveLength(2)
     for (const query of [{ from: '2025-03-01', to: '2025-03-02', checkpoint: earlierNote }, { roomId: 'show' }]) {
-      expect((await download(query)).verify()).toMatchObject({ status: 0, stdout: expect.stringContaining('from maya to erased:1') })
+      expect((await download(query)).verify()).toMatchObject({ status: 0, stdout: expect.stringMatching(/maya +erased:1/) })
     }
+  })
+
+  it('says that records have expired, if the period reaches back that far', async () => {
+    const destroy = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'show', EventTime: Date.parse('2025-03-04') }
+    await world.callback(destroy).expect(200)
+    await world.restart({ RETENTION_DAYS: '30' })
+    const { body } = await eventually(
+      () => world.api('get', '/v1/rooms/show'),
+      ({ status }) => status === 404,
+    )
+    expect((await download({ from: '2025-01-01' })).verify().stdout).toContain(`before ${body.expiredBefore} may have expired`)
+    expect((await download({ from: body.expiredBefore })).verify().stdout).toMatch(/^Verified(?![^]*expired)/)
   })
 })

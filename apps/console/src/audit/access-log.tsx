@@ -5,9 +5,11 @@ import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
 import { DownloadLink, EmptyState, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
+import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
+import { useAuditPeriod } from './audit-list.js'
 
 type Page = Schemas['AccessPage']
 type AccessEntry = Page['items'][number]
@@ -23,14 +25,17 @@ const filters = ['by', 'onBehalfOf', 'roomId'] as const
  */
 export const AccessLogPage = () => {
   const { audit: texts, fields, downloadCsv } = useUiStrings()
-  const [query, setQuery] = useState<Readonly<Record<string, string>>>()
+  const [submitted, setSubmitted] = useState<Readonly<Record<string, string>>>()
+  const { period, range } = useAuditPeriod()
+  const query = submitted && range ? { ...submitted, from: range.from, to: range.to } : submitted
   return (
     <AuditLayout>
       <Section title={texts.accessLog} description={texts.accessLogDetail}>
         <Form
           className="fields"
-          onSubmit={(read) => setQuery(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
+          onSubmit={(read) => setSubmitted(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
         >
+          <PeriodPicker period={period} allowsAllTime />
           {filters.map((name) => (
             <Field key={name} label={fields[name]} name={name} />
           ))}
@@ -43,6 +48,7 @@ export const AccessLogPage = () => {
             />
           )}
         </Form>
+        <p className="quiet small">{texts.accessLogLimits}</p>
         {query ? <AccessTable query={query} /> : <EmptyState icon={ScrollText} title={texts.accessLogHint} />}
       </Section>
     </AuditLayout>

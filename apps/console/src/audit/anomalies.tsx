@@ -8,11 +8,13 @@ import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/f
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
 import { EmptyState, ErrorNotice, QueryResult } from '../components/page.js'
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
+import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
 import { AuditLayout } from './audit-layout.js'
+import { useAuditPeriod } from './audit-list.js'
 import { getAnomalyKey, useAnomalySummary, type Anomaly } from './open-anomalies.js'
 
 /** The maximum number of anomalies that one review note can cover. */
@@ -31,9 +33,16 @@ const AnomalyInbox = () => {
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
+  const { period, range } = useAuditPeriod()
   const showsRoutine = search['routine'] === 'show'
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
-  const query = useAnomaliesBySeverity({ ...filter, routine: showsRoutine ? undefined : false, limit: maxSelected })
+  const query = useAnomaliesBySeverity({
+    ...filter,
+    since: range?.from,
+    until: range?.to,
+    routine: showsRoutine ? undefined : false,
+    limit: maxSelected,
+  })
   const loadMore = useLoadMore(query)
   const [selected, setSelected] = useState<readonly Anomaly[]>([])
   const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
@@ -62,11 +71,12 @@ const AnomalyInbox = () => {
     { title: event.occurred, className: 'when inline', cell: ({ occurredAt }) => <Time at={occurredAt} /> },
     { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
-  const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies} />
+  const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed || range ? texts.noMatch : texts.noAnomalies} />
   return (
     <section aria-label={texts.anomalies}>
       <FilterBar>
         <SelectFilter name="kind" label={texts.kind} options={titles} />
+        <PeriodPicker period={period} allowsAllTime />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <SelectFilter
           name="reviewed"

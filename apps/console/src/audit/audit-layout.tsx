@@ -19,7 +19,6 @@ export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
     ['/audit/anomalies', texts.anomalies],
     ['/audit/legal-holds', legalHolds.title],
     ['/audit/erasures', erasures.title],
-    ['/audit/integrity', texts.tabs.integrity],
     ['/audit/access-log', texts.accessLog],
   ] as const
   return (

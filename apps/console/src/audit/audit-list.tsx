@@ -5,7 +5,8 @@ import { useFilters, type SearchParams } from '../components/filters.js'
 import { DownloadLink } from '../components/page.js'
 import { isAllTime } from '../components/period-picker.js'
 import { usePeriod } from '../components/period.js'
-import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { useIntegrityCheck } from './integrity-check.js'
 
 /** Each request for these lists is recorded in the access log, so they are not refetched when the window regains the focus. */
 export const auditListOptions = { ...paginationOptions, refetchOnWindowFocus: false, refetchOnReconnect: false }
@@ -36,10 +37,36 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
   }
   const params = Object.entries({ ...filter, format: 'csv', bom: 'true' }).filter(([, value]) => value)
   return (
-    <p className="row">
-      <strong role="status">{formatCount(total)}</strong>
-      <DownloadLink kind="plain" label={downloadCsv} href={withBasePath(`${path}?${new URLSearchParams(params)}`)} />
-      {children}
-    </p>
+    <>
+      <PrintedScope filter={filter} />
+      <p className="row">
+        <strong role="status">{formatCount(total)}</strong>
+        <DownloadLink kind="plain" label={downloadCsv} href={withBasePath(`${path}?${new URLSearchParams(params)}`)} />
+        {children}
+      </p>
+    </>
+  )
+}
+
+/** On paper, this replaces the filter fields, and says which ledger the list is from. */
+const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
+  const { printedScope: texts, allTime, audit, fields, ownerChanges, trail, people } = useUiStrings()
+  const [formatTime, zone] = [useTimeFormat(), useTimeZoneName()]
+  const { data } = useIntegrityCheck()
+  const checkpoint = data && 'last' in data ? data.last : undefined
+  const { from, to } = filter
+  const labels = { roomId: fields.roomId, account: ownerChanges.account, by: trail.changedBy, person: people.person }
+  return (
+    <div className="print-only printed-scope">
+      <p>
+        {from && to ? texts.period(formatTime(from), formatTime(to)) : allTime} · {audit.timeZoneHint(zone)}
+      </p>
+      {Object.entries(labels).map(([name, label]) => filter[name] && <p key={name}>{`${label}: ${filter[name]}`}</p>)}
+      {checkpoint && (
+        <p>
+          {texts.ledger(checkpoint.note.split('\n')[0]!)} · {audit.latestCheckpoint(checkpoint.size, formatTime(checkpoint.createdAt))}
+        </p>
+      )}
+    </div>
   )
 }

@@ -1,20 +1,25 @@
 import { useMutation } from '@tanstack/react-query'
-import { Link } from '@tanstack/react-router'
-import { FileArchive } from 'lucide-react'
+import { useState } from 'react'
 import { api, apiClient } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { useFilters, type SearchParams } from '../components/filters.js'
-import { Form, type FieldReader } from '../components/form.js'
-import { CopyableText, ErrorNotice, QueryResult, Section } from '../components/page.js'
+import { Checkbox, Form, type FieldReader } from '../components/form.js'
+import { CopyableText, ErrorNotice, Notice, QueryResult, Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { IdField } from '../components/pickers.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
 
-/** Fetches the file instead of linking to it, because a browser does not show why a linked download failed. */
+/**
+ * Fetches the file instead of linking to it, because a browser does not show why a linked download failed. It leaves out the script,
+ * because mail filters block archives that contain one.
+ */
 const downloadEvidence = async (query: SearchParams): Promise<void> => {
-  const { data, error, response } = await apiClient.GET('/v1/audit/evidence', { params: { query }, parseAs: 'blob' })
+  const { data, error, response } = await apiClient.GET('/v1/audit/evidence', {
+    params: { query: { ...query, script: false } },
+    parseAs: 'blob',
+  })
   if (!data) {
     throw error
   }
@@ -27,9 +32,13 @@ export const EvidencePage = () => {
   const { evidenceDownload: texts, fields } = useUiStrings()
   const [{ roomId }] = useFilters()
   const { period, range } = useAuditPeriod()
+  const zone = useTimeZoneName()
+  // One room's events disclose little, and also show who owned it if it never changed hands.
+  const [isChangesOnly, setChangesOnly] = useState(roomId === undefined)
+  const content = isChangesOnly ? 'owner-changes' : 'all'
   const { mutate, error, isPending } = useMutation({ mutationFn: downloadEvidence })
   const submit = (read: FieldReader) =>
-    mutate({ ...range, roomId: read('roomId') || undefined, checkpoint: read('checkpoint') || undefined })
+    mutate({ ...range, zone, content, roomId: read('roomId') || undefined, checkpoint: read('checkpoint') || undefined })
   return (
     <AuditLayout>
       <Section title={texts.title} description={texts.description} isCard>
@@ -38,7 +47,12 @@ export const EvidencePage = () => {
             <IdField key={roomId} suggest="rooms" label={fields.roomId} name="roomId" value={roomId} />
             <PeriodPicker period={period} allowsAllTime />
           </div>
-          {!range && <p className="quiet small">{texts.wholeLedger}</p>}
+          <Checkbox label={texts.changesOnly} checked={isChangesOnly} onChange={({ target }) => setChangesOnly(target.checked)} />
+          <Notice title={texts.personalData}>
+            <span className="line">{texts.changesData}</span>
+            {!isChangesOnly && <span className="line">{texts.allEventsData}</span>}
+            {!isChangesOnly && !range && <span className="line">{texts.wholeLedger}</span>}
+          </Notice>
           <label>
             {texts.earlierCheckpoint}
             <textarea name="checkpoint" rows={5} placeholder={texts.earlierCheckpointHint} spellCheck={false} />
@@ -79,11 +93,3 @@ const Fingerprints = () => {
     </Section>
   )
 }
-
-/** Opens the evidence page with a room or a period already selected. */
-export const EvidencePageLink = ({ search }: { readonly search: SearchParams }) => (
-  <Link className="button plain" to="/audit/evidence" search={search}>
-    <FileArchive />
-    {useUiStrings().evidenceDownload.open}
-  </Link>
-)

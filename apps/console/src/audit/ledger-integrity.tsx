@@ -1,11 +1,11 @@
 import { Download } from 'lucide-react'
 import { withBasePath } from '../api/client.js'
+import { downloadText } from '../components/download.js'
 import { Button, DownloadLink, EmptyState, QueryResult, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
-import { downloadCheckpoint } from './downloaded-checkpoint.js'
-import { EvidencePageLink } from './evidence.js'
+import { EvidencePageLink } from './evidence-link.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
 import { RestoreList } from './restores.js'
 
@@ -25,22 +25,29 @@ export const IntegrityPage = () => {
       </Section>
       <RestoreList />
       <Section title={texts.offline} actions={<EvidencePageLink search={{}} />}>
-        <ul className="items wraps">
-          <li>
-            <FileDescription name="key" />
-            <DownloadLink label={texts.download.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
-          </li>
-          {checkpoint && (
+        <details>
+          <summary>{texts.separateFiles}</summary>
+          <ul className="items wraps">
             <li>
-              <FileDescription name="checkpoint" />
-              <Button icon={Download} label={texts.download.checkpoint} onClick={() => downloadCheckpoint(checkpoint)} />
+              <FileDescription name="key" />
+              <DownloadLink label={texts.download.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
             </li>
-          )}
-          <li>
-            <FileDescription name="verifier" />
-            <DownloadLink label={texts.download.verifier} href={withBasePath('/verify.html')} fileName="verify.html" />
-          </li>
-        </ul>
+            {checkpoint && (
+              <li>
+                <FileDescription name="checkpoint" />
+                <Button
+                  icon={Download}
+                  label={texts.download.checkpoint}
+                  onClick={() => downloadText('checkpoint.txt', 'text/plain', checkpoint.note)}
+                />
+              </li>
+            )}
+            <li>
+              <FileDescription name="verifier" />
+              <DownloadLink label={texts.download.verifier} href={withBasePath('/verify.html')} fileName="verify.html" />
+            </li>
+          </ul>
+        </details>
       </Section>
     </AuditLayout>
   )

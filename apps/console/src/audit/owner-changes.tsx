@@ -8,7 +8,7 @@ import { useUiStrings } from '../preferences/preferences.js'
 import { ActorLabel, ImportedBadge, TimeOrRange } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
-import { EvidencePageLink } from './evidence.js'
+import { EvidencePageLink } from './evidence-link.js'
 
 type OwnerChange = Schemas['OwnerChangesItem']
 
@@ -28,7 +28,15 @@ export const OwnerChangesPage = () => {
       className: 'stacked',
       cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} />,
     },
-    { title: texts.previousOwner, cell: ({ from }) => <Owner account={from} /> },
+    {
+      title: texts.previousOwner,
+      cell: ({ from, lastKnownOwner }) => (
+        <>
+          <Owner account={from ?? lastKnownOwner ?? null} />
+          {lastKnownOwner !== undefined && <span className="line unsure">{texts.lastKnown}</span>}
+        </>
+      ),
+    },
     { title: fields.newOwner, cell: ({ to }) => <Owner account={to} /> },
     {
       title: trail.changedBy,

@@ -6,7 +6,7 @@ import { withBasePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
-import { CopyButton, DownloadLink, Notice, QueryResult, Section } from '../components/page.js'
+import { CopyButton, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
 import { Avatar, DescriptionItem } from '../components/inline.js'
 import { markName, Sentence } from '../components/sentence.js'
@@ -15,8 +15,7 @@ import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
 import { TimeOrRange } from '../room/shared.js'
-import { useConsistencyParam } from './downloaded-checkpoint.js'
-import { EvidencePageLink } from './evidence.js'
+import { EvidencePageLink } from './evidence-link.js'
 
 interface OwnerQuery {
   readonly roomId: string
@@ -133,7 +132,6 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
   const texts = useUiStrings().audit
   const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
-  const consistencyParam = useConsistencyParam()
   return (
     <p className="row">
       <a
@@ -145,11 +143,6 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
         <Printer />
         {texts.printableReport}
       </a>
-      <DownloadLink
-        label={texts.exportWithProof}
-        href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId, ...consistencyParam })}`)}
-        fileName={`${roomId}.ndjson`}
-      />
       <EvidencePageLink search={{ roomId }} />
       <CopyButton text={sentence} label={texts.copyStatement} />
       {canReadRooms && (

@@ -33,7 +33,7 @@ export const PeoplePage = () => {
 }
 
 const Activity = ({ person }: { readonly person: string }) => {
-  const { people: texts, history, rooms, fields, eventTypes, operations } = useUiStrings()
+  const { people: texts, history, rooms, fields, eventTypes, operations, actor } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
   const columns: readonly TableColumn<Schemas['ActivityItem']>[] = [
@@ -41,15 +41,24 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: history.event,
       className: 'text',
-      cell: ({ eventId, type, reason, imported }) => (
+      cell: ({ eventId, type, newOwner, reason, imported }) => (
         <>
           <EventLink eventId={eventId}>{eventTypes[type]}</EventLink> {imported && <ImportedBadge />}
+          {newOwner !== undefined && <span className="line">{texts.newOwner(newOwner)}</span>}
           {reason && <q className="line">{reason}</q>}
         </>
       ),
     },
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
-    { title: texts.role, cell: ({ role }) => texts.roles[role] },
+    {
+      title: texts.role,
+      cell: ({ role, requestedBy }) => (
+        <>
+          {texts.roles[role]}
+          {requestedBy && <span className="line quiet">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>}
+        </>
+      ),
+    },
     {
       title: fields.status,
       className: 'narrow corner',

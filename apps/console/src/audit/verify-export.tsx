@@ -1,13 +1,15 @@
 import { useMutation } from '@tanstack/react-query'
-import { Upload } from 'lucide-react'
-import { useRef, useState } from 'react'
+import { Link } from '@tanstack/react-router'
+import { ShieldCheck, Upload } from 'lucide-react'
+import { useLayoutEffect, useRef, useState } from 'react'
 import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
-import { ErrorNotice, TextLines, Notice, Section } from '../components/page.js'
+import { ErrorNotice, Section } from '../components/page.js'
 import { usePreferences, useUiStrings, type Language } from '../preferences/preferences.js'
 import { verifierTexts } from '../texts/verifying.js'
-import { formatVerdict } from '../verifying/format-verdict.js'
-import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
+import type { FileVerdict } from '../verifying/file-verdict.js'
+import { renderReport } from '../verifying/render-report.js'
+import { verifyInWorker } from '../verifying/verify-file.js'
 
 /** Fetches the ledger's public keys and the signed key rotation statements that link each key to its successor. */
 const fetchLedgerKeys = async () => {
@@ -35,19 +37,28 @@ export const ExportVerifier = () => {
         checkpoint: createFieldReader(form)('checkpoint') ? String(form.get('checkpoint')) : undefined,
         allowUnsealed: form.has('allowUnsealed'),
       }
-      return verifyFile(form.get('file') as File, trusted, (read, total) => setProgress(read / total), abortController.current.signal)
+      return verifyInWorker({ files: form.getAll('file') as File[], trusted }, setProgress, abortController.current.signal)
     },
   })
   const verify = (form: FormData) => (form.get('file') as File).name && mutate(form)
   return (
-    <Section title={texts.verify} description={texts.verifyDetail}>
-      <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack">
+    <Section
+      title={texts.verify}
+      description={texts.verifyDetail}
+      actions={
+        <Link className="button plain" to="/audit/integrity">
+          <ShieldCheck />
+          {auditTexts.tabs.integrity}
+        </Link>
+      }
+    >
+      <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack screen-only">
         <div className="drop-zone">
           <Field
             label={texts.exportToVerify}
             type="file"
             name="file"
-            accept=".ndjson,.csv,.txt,.json"
+            accept=".zip,.ndjson,.csv,.txt,.json"
             onChange={({ target }) => setFileName(target.files?.[0]?.name)}
           />
           {/* This text replaces the browser's own, which is not in the console's language. */}
@@ -79,10 +90,7 @@ export const ExportVerifier = () => {
 }
 
 const Verdict = ({ verdict, language }: { readonly verdict: FileVerdict; readonly language: Language }) => {
-  const [title, ...details] = formatVerdict(verdict, language)
-  return (
-    <Notice role="alert" title={title!} tone={verdict.is === 'verified' ? 'good' : 'bad'}>
-      <TextLines lines={details} />
-    </Notice>
-  )
+  const container = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => container.current?.replaceChildren(renderReport(verdict, language)), [verdict, language])
+  return <div role="alert" ref={container} />
 }

@@ -1,13 +1,13 @@
 import { Printer } from 'lucide-react'
 import { withBasePath } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { DownloadLink } from '../components/page.js'
+import { EvidencePageLink } from '../audit/evidence-link.js'
 import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { usePointInTimeParams } from './shared.js'
 
-/** Links to the printable report of the broadcast that was open at `at`, and to the evidence file of the whole room. */
+/** Links to the printable report of the broadcast that was open at `at`, and to the evidence for the whole room. */
 export const EvidenceLinks = ({ roomId, at }: { readonly roomId: string; readonly at: string | undefined }) => {
-  const { audit, room: texts } = useUiStrings()
+  const { audit } = useUiStrings()
   const zone = useTimeZoneName()
   const { knownAt } = usePointInTimeParams()
   if (!useHasScope()('audit:read')) {
@@ -20,11 +20,7 @@ export const EvidenceLinks = ({ roomId, at }: { readonly roomId: string; readonl
         <Printer />
         {audit.printableReport}
       </a>
-      <DownloadLink
-        kind="plain"
-        label={texts.exportEvidence}
-        href={withBasePath(`/v1/audit/evidence?${new URLSearchParams({ roomId, zone })}`)}
-      />
+      <EvidencePageLink search={{ roomId }} />
     </>
   )
 }

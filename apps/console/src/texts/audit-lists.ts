@@ -2,14 +2,19 @@ import { formatNumber, pluralize } from './format.js'
 
 export const auditListTexts = {
   allTime: ['All time', '全部时间'],
+  printedScope: {
+    period: (from: string, to: string) => [`From ${from} until ${to}`, `自 ${from} 至 ${to}`],
+    ledger: (origin: string) => [`Ledger ${origin}`, `账本 ${origin}`],
+  },
   ownerChanges: {
     title: ['Owner changes', '房主变更'],
     description: [
-      'Every change of owner in every room, including those that no callback reported.',
-      '所有房间的每一次房主变更，包括没有回调上报的变更。',
+      'The owner changes that the ledger knows of, including those that it discovered without a callback.',
+      '账本已知的房主变更，包括没有回调上报、由账本自行发现的变更。',
     ],
     account: ['Previous or new owner', '原房主或新房主'],
     previousOwner: ['Previous owner', '原房主'],
+    lastKnown: ['Last known owner', '最后已知的房主'],
     unknownOwner: ['Unknown', '未知'],
     count: (count: number) => [pluralize(count, 'owner change', 'owner changes'), `${formatNumber(count)} 次房主变更`],
     empty: ['No owner changes match these filters.', '没有符合筛选条件的房主变更。'],
@@ -23,6 +28,7 @@ export const auditListTexts = {
       '请输入服务商账号、API 密钥 ID 或命令所代表的用户名。',
     ],
     activity: ['Activity', '操作记录'],
+    newOwner: (account: string) => [`New owner: ${account}`, `新房主：${account}`],
     role: ['Acted', '操作方式'],
     roles: {
       actor: ['At the vendor', '在服务商处'],
@@ -45,9 +51,19 @@ export const auditListTexts = {
       'Paste a checkpoint that the auditor has kept, to prove that nothing it covers was changed.',
       '粘贴审计方保存的检查点，可证明它所涵盖的内容未被改动。',
     ],
+    changesOnly: ['Owner changes only', '仅房主变更'],
+    personalData: ['Personal data in this file', '此文件包含的个人数据'],
+    changesData: [
+      'For each owner change: the room ID, both owners’ accounts, the operator’s account, IP address, and platform, and any requester’s name and reason.',
+      '每次房主变更的房间 ID、前后两位房主的账号、操作者的账号、IP 地址和平台，以及请求者的姓名和所填原因。',
+    ],
+    allEventsData: [
+      'The same for every other event, and also room names, notices, metadata, admins, and each host’s broadcast times, viewer counts, and gift totals.',
+      '其他所有事件的同类数据，以及房间名称、公告、元数据、管理员和每位主播的直播时间、观众人数与礼物总额。',
+    ],
     wholeLedger: [
-      'Without a room or a period, the file has the whole ledger, including the access log and stored callbacks.',
-      '如不指定房间或时段，文件将包含整个账本，包括访问日志和保存的回调。',
+      'Without a room or a period, the file has the whole ledger, including the access log, legal holds, who was on air, and viewers’ stored callbacks.',
+      '如不指定房间或时段，文件将包含整个账本，包括访问日志、法律保全、上麦记录和保存的观众回调。',
     ],
     download: ['Download evidence', '下载证据包'],
     preparing: ['Preparing the file', '正在生成文件'],

@@ -52,8 +52,9 @@ export const auditTexts = {
       checkpoint: ['Download checkpoint', '下载检查点'],
       verifier: ['Download verifier', '下载验证程序'],
     },
-    chooseExport: ['Drop an export here, or click to choose a file', '将导出文件拖到此处，或点击选择文件'],
+    chooseExport: ['Drop an evidence ZIP file or an export here, or click to choose a file', '将证据包或导出文件拖到此处，或点击选择文件'],
     offline: ['Verify without this service', '不依赖本服务进行验证'],
+    separateFiles: ['Separate files', '单独的文件'],
     offlineDetails: {
       key: ['Use it to verify the signatures on checkpoints and exports.', '用于验证检查点和导出文件的签名。'],
       checkpoint: [
@@ -78,7 +79,6 @@ export const auditTexts = {
     timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
     viewRoom: ['View room details', '查看房间详情'],
     printableReport: ['Printable report', '可打印的报告'],
-    exportWithProof: ['Export with proof', '带证明的导出'],
     publicKey: ['Public key (default: this ledger’s key)', '公钥（不填则为本账本的公钥）'],
     event: ['Event', '事件'],
     anomalies: ['Anomalies', '异常'],
@@ -100,6 +100,10 @@ export const auditTexts = {
     accessLogDetail: [
       'Shows who read audit data and who acted as an administrator. Viewing this log is also recorded.',
       '谁查阅过审计内容、谁以管理员身份操作过。您的查阅也会被记录。',
+    ],
+    accessLogLimits: [
+      'Ordinary reads of a room, its history, or its owner trail are not logged. A search by room finds only requests that name it, not lists and downloads of a period that contain it.',
+      '对房间、房间历史和房主记录的普通读取不会记入日志。按房间查询只能找到指明该房间的请求，不包括含有该房间的时段列表和下载。',
     ],
     show: ['Show', '显示'],
     request: ['Request', '请求'],

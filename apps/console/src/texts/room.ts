@@ -33,7 +33,6 @@ export const roomTexts = {
       unchanged: ['The ledger matches the vendor.', '服务商的内容与账本一致。'],
     },
     pointInTime: ['Point-in-time view', '按时间点查看'],
-    exportEvidence: ['Export evidence', '导出证据'],
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],

@@ -3,7 +3,8 @@ export const verifierTexts = {
   en: {
     verify: 'Verify an export',
     verifyDetail: 'The file is verified in your browser and is not uploaded.',
-    selectEvidence: 'For an evidence download, select all of its extracted files at once. For a single export, also paste the key.',
+    selectEvidence:
+      'Select the evidence ZIP file that you received. You need to paste a key only for a single export, or to use your own copy of it.',
     exportToVerify: 'Export to verify',
     ledgerKey: 'Ledger public key (PEM or verifier string)',
     options: 'Options',
@@ -12,11 +13,16 @@ export const verifierTexts = {
     allowUnsealed: 'Accept an export that has no seal',
     verifying: 'Verifying',
     notVerified: 'Not verified',
+    cannotCheck: 'The file could not be checked',
+    pageTitle: 'Room Ledger verification report',
+    otherLanguage: '中文',
+    print: 'Print',
+    saveCsv: 'Save as CSV',
   },
   zh: {
     verify: '验证导出文件',
     verifyDetail: '文件仅在您的浏览器中验证，不会上传。',
-    selectEvidence: '如为证据包，请一次选择解压出的全部文件；如为单个导出文件，还需粘贴公钥。',
+    selectEvidence: '请选择您收到的证据包 ZIP 文件。只有验证单个导出文件，或使用自己保存的公钥时，才需要粘贴公钥。',
     exportToVerify: '要验证的导出文件',
     ledgerKey: '账本的公钥（PEM 或校验串）',
     options: '选项',
@@ -25,5 +31,10 @@ export const verifierTexts = {
     allowUnsealed: '接受没有封签的文件',
     verifying: '正在验证',
     notVerified: '未通过验证',
+    cannotCheck: '无法检查此文件',
+    pageTitle: 'Room Ledger 验证报告',
+    otherLanguage: 'English',
+    print: '打印',
+    saveCsv: '保存为 CSV',
   },
 }

@@ -1,19 +1,15 @@
-import type { FileVerdict, VerifyMessage, VerifyRequest, VerificationTrustOptions } from './file-verdict.js'
-
-export type { FileVerdict, VerificationTrustOptions as Trusted }
+import type { FileVerdict, VerifyMessage, VerifyRequest } from './file-verdict.js'
 
 /**
  * Verifies an export in a web worker, using the same code as `room-ledger verify`. The file is read in chunks and never leaves
  * the browser.
  *
- * @param onProgress Called after each megabyte.
+ * @param onProgress Called with a number from 0 to 1.
  * @param signal Cancels the verification. The promise then rejects with the signal's reason.
- * @returns The verdict, with sentences that are not yet translated. Use `formatVerdict` to render them in English or Chinese.
  */
-export const verifyFile = (
-  file: File,
-  trusted: VerificationTrustOptions,
-  onProgress: (bytesRead: number, total: number) => void = () => {},
+export const verifyInWorker = (
+  request: VerifyRequest,
+  onProgress: (progress: number) => void,
   signal?: AbortSignal,
 ): Promise<FileVerdict> => {
   signal?.throwIfAborted()
@@ -22,14 +18,14 @@ export const verifyFile = (
   const abort = (): void => reject(signal!.reason)
   signal?.addEventListener('abort', abort)
   worker.addEventListener('message', ({ data }: MessageEvent<VerifyMessage>) => {
-    if ('bytesRead' in data) {
-      onProgress(data.bytesRead, file.size)
+    if ('progress' in data) {
+      onProgress(data.progress)
     } else {
       resolve(data)
     }
   })
   worker.addEventListener('error', ({ message }) => reject(new Error(message || 'The verifier could not be loaded.')))
-  worker.postMessage({ file, trusted } satisfies VerifyRequest)
+  worker.postMessage(request)
   return promise.finally(() => {
     signal?.removeEventListener('abort', abort)
     worker.terminate()

@@ -1,4 +1,4 @@
-import { verifyFileOnThisThread } from './check-file.js'
+import { verifyOnThisThread } from './check-file.js'
 import type { VerifyMessage, VerifyRequest } from './file-verdict.js'
 
 // The verification worker. It receives a file, posts progress updates, and finally posts the verdict.
@@ -7,5 +7,7 @@ const reply = (message: VerifyMessage): void => postMessage(message)
 
 addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
   // Use `reportError`, because an unhandled rejection would not fire the worker's `error` event on the page.
-  verifyFileOnThisThread(data, (bytesRead) => reply({ bytesRead })).then(reply, reportError)
+  verifyOnThisThread(data, (progress) => reply({ progress }))
+    .then(reply)
+    .catch(reportError)
 })

@@ -13,6 +13,7 @@ import { AcknowledgeRestoreHandler } from './commands/acknowledge-restore.handle
 import { ReviewAnomaliesHandler } from './commands/review-anomalies.handler.js'
 import { EventLookupService } from './event-lookup.service.js'
 import { EvidenceController } from './evidence.controller.js'
+import { ExportStatementService } from './export-statement.service.js'
 import { ExportController } from './export.controller.js'
 import { OwnerChangesController } from './owner-changes.controller.js'
 import { OwnerReportController } from './owner-report.controller.js'
@@ -70,6 +71,7 @@ import { VerifierController } from './verifier.controller.js'
     AuditMetrics,
     CheckpointsService,
     EventLookupService,
+    ExportStatementService,
     RewriteWatcher,
 
     AcknowledgeRestoreHandler,

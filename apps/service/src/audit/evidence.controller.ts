@@ -26,8 +26,7 @@ export class EvidenceController {
       'The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room or a period, the export has the matching facts, requests, and outcomes. Without either, it is the whole ledger.',
   })
   async getEvidence(@Query() query: GetEvidenceDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
-    const { expiredBefore } = request.getCompletenessMarks?.() ?? {}
-    const { size, lines, files } = unwrapOrThrow(await this.queryBus.execute(new GetEvidenceQuery(query, expiredBefore)))
+    const { size, lines, files } = unwrapOrThrow(await this.queryBus.execute(new GetEvidenceQuery(query)))
     const headers = { ...attachmentHeaders(`${nameAfterPeriod(`evidence-${size}`, query)}.zip`), 'Content-Type': 'application/zip' }
     await this.downloadSender.send(request, reply, lines, headers, (chunks) => writeEvidenceZip(files, chunks))
   }

@@ -21,7 +21,7 @@ export interface ExportHeader {
    * True if the last line must contain a seal (a signature over the whole export). The verifier uses this flag to detect a removed seal.
    */
   readonly sealed?: boolean
-  /** Describes any periods in which the vendor did not report changes to the room. Only single-room exports have notes. */
+  /** The periods in which a room's owner is unknown, followed by the `LedgerStatement`. */
   readonly notes?: readonly string[]
   /**
    * A proof, as base64 hashes, that the export's checkpoint is consistent with an older tree of `size` leaves. It is included only if it

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import type { JsonObject, RecordedEvent } from '#store'
 import { toMerkleLeaf } from '#audit'
-import { describeVerdict, formatVerifierMessage, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
+import { writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
 import { createErasedEventIndex } from '../../src/export/verify/erasures.js'
 import { ErasedAfterCheckpointError } from '../../src/export/write/select-leaves.js'
 import {
@@ -11,6 +11,7 @@ import {
   buildEvents,
   createFakeLedger,
   generateKey,
+  listReportLines,
   origin,
   createSigner,
   withErasure,
@@ -26,7 +27,7 @@ const ledger = createFakeLedger(events, signer)
 
 const readVerdictLines = async (sourceLedger: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
   const verdict = await sourceLedger.verify(await sourceLedger.export(filter))
-  return describeVerdict(verdict).map((sentence) => formatVerifierMessage(sentence))
+  return listReportLines(verdict)
 }
 const listEventTypes = (text: string): readonly string[] => parseRows(text).map(({ content }) => content.type)
 const parseRows = (text: string): ExportRow[] =>

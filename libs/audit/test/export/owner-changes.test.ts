@@ -12,14 +12,14 @@ it('says that it lists no owner changes, instead of listing some, if an export h
   const collector = createOwnerChangeCollector(2)
   collector.add(buildChange(0))
   collector.add(buildChange(1))
-  expect(collector.describe({}).sentences).toHaveLength(2)
+  expect(collector.summarize({}).changes).toHaveLength(2)
   collector.add(buildChange(2))
-  expect(collector.describe({})).toMatchObject({ heading: { code: 'too-many-owners' }, sentences: [] })
+  expect(collector.summarize({})).toMatchObject({ limitation: { code: 'too-many-owners' }, changes: undefined })
 })
 
 it('lists an owner change that was stored twice only once', () => {
   const collector = createOwnerChangeCollector()
   collector.add(buildChange(0))
   collector.add({ ...buildChange(0), revision: 1 })
-  expect(collector.describe({}).sentences).toHaveLength(1)
+  expect(collector.summarize({}).changes).toHaveLength(1)
 })

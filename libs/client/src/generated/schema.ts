@@ -8799,6 +8799,10 @@ export interface operations {
         roomId?: string
         /** @description The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint. */
         checkpoint?: string
+        /** @description `owner-changes` discloses only owner changes and the requests for them. Default: `all`. */
+        content?: 'all' | 'owner-changes'
+        /** @description Whether to include `verify.mjs`, which mail filters may block. Default: true. */
+        script?: boolean
       }
       header?: {
         /**

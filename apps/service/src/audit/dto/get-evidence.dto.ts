@@ -1,4 +1,5 @@
-import { OptionalString } from '../../common/dto/query-fields.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalString, QueryBoolean } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 import { PeriodDto } from './period.dto.js'
 
@@ -8,4 +9,10 @@ export class GetEvidenceDto extends PeriodDto {
 
   @OptionalString(2000, 'The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint.')
   checkpoint?: string
+
+  @OptionalEnum(['all', 'owner-changes'], '`owner-changes` discloses only owner changes and the requests for them. Default: `all`.')
+  content?: 'all' | 'owner-changes'
+
+  @QueryBoolean('Whether to include `verify.mjs`, which mail filters may block. Default: true.')
+  script?: boolean
 }

@@ -5,12 +5,18 @@ interface EvidenceDescription {
   readonly from: string | undefined
   readonly to: string | undefined
   readonly hasEarlierCheckpoint: boolean
+  readonly hasScript: boolean
   readonly expiredBefore: string | undefined
 }
 
 /** Writes the README of an evidence download. It omits the key's fingerprint, because the auditor must get that from another source. */
-export const writeInstructions = ({ roomId, from, to, hasEarlierCheckpoint, expiredBefore }: EvidenceDescription): string => {
+export const writeInstructions = ({ roomId, from, to, hasEarlierCheckpoint, hasScript, expiredBefore }: EvidenceDescription): string => {
   const checkpointOption = hasEarlierCheckpoint ? ` --checkpoint ${names.earlierCheckpoint}` : ''
+  const scriptStep = `
+   With Node 20 or later, you can extract all files and run this command instead:
+
+   node verify.mjs ${names.export} --key ${names.key} --rotations ${names.rotations}${checkpointOption} --all-owner-changes
+`
   const checkpointStep = hasEarlierCheckpoint
     ? `Check that ${names.earlierCheckpoint} is the checkpoint that you kept.`
     : 'Without an earlier checkpoint, nothing proves that the ledger was not rewritten before today.'
@@ -24,13 +30,9 @@ Before:  ${to ?? 'the time of the download'}
 ${expiryNotice}
 How to verify it, without a network
 
-1. Extract all files of this archive into one directory.
-2. Open verify.html in a browser. Under "Export to verify", select all the extracted files.
-   With Node 20 or later, you can run this command instead:
-
-   node verify.mjs ${names.export} --key ${names.key} --rotations ${names.rotations}${checkpointOption} --all-owner-changes
-
-3. The result must begin with "Verified". It lists the owner changes that the events show.
+1. Extract verify.html from this ZIP file, and open it in a browser.
+2. Under "Export to verify", select the ZIP file itself, or all of its extracted files.${hasScript ? scriptStep : ''}
+3. The report must begin with "Verified". Read "What may be missing", and then the owner changes.
 4. Compare the key fingerprint in the result with one that you obtained separately. A key inside
    this archive proves nothing by itself. If you do not trust the sender, also take the verifier
    from a release of Room Ledger.
@@ -39,9 +41,9 @@ How to verify it, without a network
 
 验证方法（无需联网）
 
-1. 将本压缩包中的所有文件解压到同一目录。
-2. 用浏览器打开 verify.html，在“要验证的导出文件”中选择解压出的全部文件。
-3. 验证通过后，结果会列出这些事件所显示的房主变更。
+1. 从本压缩包中解压出 verify.html，并用浏览器打开。
+2. 在“要验证的导出文件”中选择本压缩包，或解压出的全部文件。
+3. 报告应以“已验证”开头。请先阅读“可能缺失的内容”，再查看房主变更。
 4. 请将结果中的公钥指纹与您通过其他渠道获得的指纹进行比对。压缩包内的公钥本身不能证明任何事情。
 5. 请保存 ${names.checkpoint}，并要求下一份证据与它保持一致。
 `

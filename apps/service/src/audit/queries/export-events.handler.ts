@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
-import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
+import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson, type StatedOwnerChange } from '#audit/export'
 import { accessLogStream, ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import { bisectStream, withForeignEvents, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
@@ -10,6 +10,7 @@ import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
+import { ExportStatementService } from '../export-statement.service.js'
 import { RewriteWatcher } from '../rewrite-watcher.service.js'
 import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
 
@@ -19,11 +20,23 @@ export interface EventExportStream {
   readonly size: number
   /** That checkpoint as a signed note. Only a CSV export can lack one. */
   readonly note: string | undefined
+  /** The retention cutoff, if the export covers time before it. */
+  readonly expiredBefore: string | undefined
   readonly lines: AsyncGenerator<string>
 }
 
+/** What an evidence download adds to the export's first line. */
+interface EvidenceOptions {
+  readonly zone: string | undefined
+  /** Called while rewrites are being watched, so that the list cannot name an account that was erased in the meantime. */
+  readonly listUnreportedChanges: (() => Promise<readonly StatedOwnerChange[] | ApiErrorResult>) | undefined
+}
+
 export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult> {
-  constructor(readonly options: ExportEventsDto) {
+  constructor(
+    readonly options: ExportEventsDto,
+    readonly evidence?: EvidenceOptions,
+  ) {
     super()
   }
 }
@@ -38,11 +51,12 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
     private readonly rewriteWatcher: RewriteWatcher,
+    private readonly statements: ExportStatementService,
     private readonly checkpoints: CheckpointsService,
     private readonly erasurePlanner: ErasurePlanner,
   ) {}
 
-  async execute({ options }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
+  async execute({ options, evidence }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
     const { format = 'ndjson', size: requestedSize, bom, after, consistentWith, roomId, account, subject, from, to, types } = options
     const refusal = checkOptions(options)
     if (refusal) {
@@ -84,6 +98,16 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return { refused: 'out-of-range', field: 'consistentWith', message: `must be at most ${size}, the size of the export's checkpoint` }
     }
 
+    const unreportedChanges = await evidence?.listUnreportedChanges?.()
+    if (unreportedChanges && isRefusal(unreportedChanges)) {
+      return unreportedChanges
+    }
+    const startedAt = firstRequest ? String(firstRequest.metadata['recordedAt']) : new Date().toISOString()
+    const statement = {
+      ...(await this.statements.describePeriod({ from, to }, startedAt)),
+      ...(evidence && { zone: evidence.zone, createdAt: startedAt, unreportedChanges }),
+    }
+
     const origin = this.signingKey.verifier.name
     const source = { store: withForeignEvents(this.store), log: this.auditLog }
     const selection = {
@@ -97,9 +121,9 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const allLines =
       format === 'csv' || note === undefined
         ? writeCsv(source, { ...selection, checkpoint }, bom, options.ids)
-        : writeNdjson(source, { ...selection, checkpoint: { size, note, origin }, signer, after, consistentWith })
+        : writeNdjson(source, { ...selection, checkpoint: { size, note, origin }, signer, statement, after, consistentWith })
     const lines = await prefetchFirstLine(this.reportLoss(allLines))
-    return isRefusal(lines) ? lines : { size, note, lines }
+    return isRefusal(lines) ? lines : { size, note, expiredBefore: statement.expiredBefore, lines }
   }
 
   /**

@@ -1,6 +1,11 @@
-// Verifies an export. Start reading at `verify-export.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
-export { evidenceFileNames } from './evidence-files.js'
+// Verifies an export. Start reading at `verify-evidence.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
+export { evidenceFileNames, findEvidenceFiles } from './evidence-files.js'
+export { CannotVerifyError, describeFailure, type InputFile } from './input-file.js'
 export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'
-export { describeEvidence, describeOtherFormat, describeVerdict, normalizeNote, verifyExport, type ExportVerdict } from './verify-export.js'
-export { createTrustedKeyLookup, parseRotationStatements, type TrustedKeyLookup } from './trust.js'
-export { englishMessages, formatVerifierMessage, type VerifierMessage, type VerifierMessageCatalog } from './messages.js'
+export { formatVerifierMessage, type VerifierMessage } from './messages.js'
+export { formatOwnerChangesCsv } from './report/owner-table.js'
+export { buildReport, type ReportSection, type VerifierReport } from './report/report.js'
+export { messageCatalogs, type ReportLanguage } from './report/wording.js'
+export { createTrustedKeyLookup, type TrustedKeyLookup } from './trust.js'
+export { verifyEvidence, type TrustOptions } from './verify-evidence.js'
+export { normalizeNote, verifyExport, type ExportVerdict } from './verify-export.js'

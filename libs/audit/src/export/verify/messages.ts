@@ -76,7 +76,6 @@ export const englishMessages = {
     'The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.',
   'whole-room': "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
   sealed: 'The export is sealed: the ledger has signed a statement that it found no other events matching this filter.',
-  'of-this-room': 'Note about this room: {note}',
   erased: '{count} events were erased on {date}.',
   'erased-before': '{count} events were erased before {date}.',
   continues: 'The export is consistent with the older checkpoint, which covers {older} events.',
@@ -88,28 +87,73 @@ export const englishMessages = {
   'loss-elsewhere':
     'Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.',
 
-  // The key and the owner changes of a verified export.
+  // The key of a verified export.
   fingerprint: 'Key fingerprint (SHA-256): {fingerprint}',
   'compare-fingerprint':
     'Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.',
-  'owner-changes': 'Owner changes in these events: {count}.',
-  'some-owner-changes':
-    'Owner changes in these events: {count}. A change that can be inferred only with events outside the filter is not listed.',
+
+  // The report: what the export covers.
+  'all-rooms': 'Rooms: all',
+  'one-room': 'Room: {roomId}',
+  'one-account': 'Only events about the account: {account}',
+  period: 'Period: from {from} until {to} ({zone})',
+  'first-record': 'the first record',
+  'export-time': 'the time of the export',
+  created: 'Exported: {time}',
+  'time-before': 'before {by}',
+  'time-between': 'between {after} and {by}',
+  'some-time': 'some time {when}',
+  'title-key': 'Who signed this file',
+  'title-details': 'Technical details',
+  'coverage-since': 'Coverage is recorded since {time}.',
+  'stated-changes':
+    "Changes that no callback reported come from the ledger's signed statement. To check one, ask for all events of its room.",
+
+  // The report: what may be missing.
+  'title-caveats': 'What may be missing',
+  'no-caveats': 'Nothing that the ledger knows of. It could receive callbacks throughout this period.',
+  'selection-basis': "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
+  'caveats-basis':
+    "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
+  expired: 'Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.',
+  gap: 'Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.',
+  'cause-not-running': 'the ledger was not running',
+  'cause-rejecting': 'the ledger rejected callbacks',
+  'cause-restored': 'a restore from a backup lost this period',
+  'cause-instance-silent': "one of the ledger's instances stopped reporting",
+  'brief-stops': 'Pauses of under a minute, such as restarts, in which a callback could have been missed: {count}.',
+  'before-coverage': 'The ledger has tracked its own downtime since {time}. Whether it missed anything before then is unknown.',
+  'no-statement': 'This file has no signed statement on downtime or retention, so it is unknown whether the period is complete.',
+  'period-not-over': 'The period had not ended when this file was exported.',
+  'unreported-changes':
+    'Owner changes that no callback reported: {count}. Their exact times are unknown, and there may have been other owners in between.',
+  'some-owner-changes': 'An owner change is not listed if only events outside this file reveal it.',
   'too-many-owners':
     'The owner changes are not listed, because more than {limit} events name an owner. Export one room or a shorter period to read them.',
+  'owner-unknown': 'Broadcast {life}: owner unknown {when}.',
+  'end-unknown': 'Broadcast {life} ended at an unknown time {when}.',
+  'ledger-note': 'Note from the ledger: {note}',
+
+  // The report: owners and owner changes.
+  'title-owners': 'Who owned the room',
+  'owner-period': '{owner}, from {start} until {end}.',
+  'owner-since': '{owner}, from {start}. This file shows no later change.',
+  'title-changes': 'Owner changes: {count}',
   'more-owner-changes': '… and {count} more. Add --all-owner-changes to list them all.',
-  'owner-changed': '{at}: room {roomId} passed from {from} to {to}.',
-  'owner-set': '{at}: room {roomId} passed to {to}.',
-  'owner-found': 'By {at}: room {roomId} passed to {to}. No callback reported this change.',
-  'owner-found-between':
-    'Between {after} and {at}: room {roomId} passed to {to}. No callback reported this change, and there may have been others.',
-  'changed-by': 'Changed by {actor}.',
-  'requested-by': 'Requested by {requester}.',
-  'probably-requested-by': 'Probably requested by {requester}.',
+  'column-time': 'Time',
+  'column-room': 'Room',
+  'column-from': 'Previous owner',
+  'column-to': 'New owner',
+  'column-by': 'Changed by',
+  'column-remarks': 'Remarks',
+  unknown: 'Unknown',
+  'last-known': '{owner} (last known)',
+  'requested-by': 'Credential {requester}',
+  'probably-requested-by': 'Probably credential {requester}',
   'on-behalf-of': '{id} for {onBehalfOf}',
-  reason: 'Reason: {reason}.',
-  imported: 'The event was imported from a file on {recordedAt}.',
-  joined: '{first} {second}',
+  reason: 'Reason: "{reason}"',
+  unreported: 'No callback reported this change.',
+  imported: 'Imported from a file.',
 
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',
@@ -117,7 +161,14 @@ export const englishMessages = {
   more: '… and {count} more.',
   'invalid-key': 'The key cannot be used: {why}.',
   'invalid-rotations': 'The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.',
-  'is-archive': '{file} is an archive, so extract it first, and then verify export.ndjson.',
+  'no-key': "The ledger's public key is missing. Provide the key (--key on the command line), or use the whole evidence ZIP file.",
+  'invalid-checkpoint': 'The older checkpoint cannot be read. Provide its full text, including the signature line.',
+  'no-export': 'None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.',
+  'several-exports': 'These files contain several exports. Extract them, and verify one at a time.',
+  'damaged-archive': '{file} is damaged or incomplete. Get the file again.',
+  'unsupported-archive':
+    '{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.',
+  'cannot-run': 'The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})',
   unreadable: '{file} cannot be read. Choose it again.',
   'not-an-export': '{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON.',
 } as const

@@ -6,16 +6,16 @@ import {
   isFact,
   parseRoomStreamName,
   roomStreamPrefix,
-  selectOwnerChanges,
   sortAndDeduplicate,
   toInMemoryFact,
-  type OwnerChange,
+  type OwnerTrailItem,
   type RecordedFact,
   type Request,
   type RoomEvent,
 } from '#room'
 import type { ExportFilter } from '../filter.js'
 import type { ExportRow } from '../format.js'
+import type { StatedOwnerChange } from '../statement.js'
 import type { VerifierMessage } from './messages.js'
 
 const ownerFactTypes = ['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed']
@@ -25,7 +25,20 @@ const defaultMaxEvents = 100_000
 
 type RequestData = Request['data']
 
-/** Collects the events that name owners, and describes the owner changes that they show. It uses the same rules as the owner trail. */
+export interface ListedOwnerChange extends StatedOwnerChange, Partial<Pick<OwnerTrailItem, 'from' | 'actor'>> {
+  readonly request?: RequestData | undefined
+}
+
+export interface OwnerSummary {
+  /** Oldest first. Undefined if there are too many events. */
+  readonly changes: readonly ListedOwnerChange[] | undefined
+  /** The owner trail, if the export is of one room and skips none of its facts. */
+  readonly owners: readonly OwnerTrailItem[]
+  /** Says why `changes` may be incomplete. */
+  readonly limitation: VerifierMessage | undefined
+}
+
+/** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
 export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
   const factsByRoom = new Map<string, RecordedFact[]>()
   const requestsByOperation = new Map<string | undefined, RequestData>()
@@ -50,18 +63,20 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       }
     },
 
-    /** Returns a heading, and one sentence per owner change, oldest first. */
-    describe: (filter: ExportFilter): { readonly heading: VerifierMessage; readonly sentences: readonly VerifierMessage[] } => {
+    /** @param unreported The ledger's own list of the changes that no callback reported. It replaces those that the events show. */
+    summarize: (filter: ExportFilter, unreported?: readonly StatedOwnerChange[]): OwnerSummary => {
       if (eventCount > maxEvents) {
-        return { heading: { code: 'too-many-owners', values: { limit: maxEvents } }, sentences: [] }
+        return { changes: undefined, owners: [], limitation: { code: 'too-many-owners', values: { limit: maxEvents } } }
       }
-      const sentences = [...factsByRoom]
-        .flatMap(([roomId, facts]) => findChanges(sortAndDeduplicate(facts), filter).map((change) => ({ roomId, change })))
-        .toSorted((a, b) => compareStrings(a.change.at, b.change.at))
-        .map(({ roomId, change }) => describeChange(roomId, change, requestsByOperation.get(change.operationId)))
+      const rooms = [...factsByRoom].map(([roomId, facts]) => ({ roomId, facts: sortAndDeduplicate(facts) }))
+      const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter))
+      const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found
       return {
-        heading: { code: hasWholeTrails(filter) ? 'owner-changes' : 'some-owner-changes', values: { count: sentences.length } },
-        sentences,
+        changes: changes
+          .toSorted((a, b) => compareStrings(a.at, b.at))
+          .map((change) => ({ ...change, request: requestsByOperation.get(change.operationId) })),
+        owners: filter.roomId !== undefined && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [],
+        limitation: unreported || hasWholeTrails(filter) ? undefined : { code: 'some-owner-changes' },
       }
     },
   }
@@ -73,42 +88,19 @@ const hasConsecutiveFacts = ({ account, subject, types = ownerFactTypes }: Expor
 
 const hasWholeTrails = (filter: ExportFilter): boolean => hasConsecutiveFacts(filter) && filter.from === undefined
 
-const findChanges = (facts: readonly RecordedFact[], filter: ExportFilter): readonly OwnerChange[] => {
-  if (hasWholeTrails(filter)) {
-    return selectOwnerChanges(getOwnerTrailItems({ facts }))
-  }
-  const runs = hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])
-  return runs.flatMap((run) => {
-    const trail = getOwnerTrailItems({ facts: run })
-    const [first] = trail
-    // The run can begin with a change whose previous owner is outside the export.
-    const beginsWithChange = first?.link === 'first' && run[0]!.type === 'OwnerChanged'
-    const changes = selectOwnerChanges(trail)
-    return beginsWithChange ? [{ ...first, at: run[0]!.metadata.occurredAt }, ...changes] : changes
-  })
-}
+/** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
+const buildTrails = (facts: readonly RecordedFact[], filter: ExportFilter): readonly (readonly OwnerTrailItem[])[] =>
+  (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run }))
 
-const describeChange = (roomId: string, change: OwnerChange, request: RequestData | undefined): VerifierMessage => {
-  const { at, from, to, sinceWithin, actor, attribution, imported, recordedAt } = change
-  const values = { at, roomId, from: from ?? '', to, after: sinceWithin?.after ?? '' }
-  const parts: VerifierMessage[] = []
-  if (sinceWithin) {
-    parts.push({ code: sinceWithin.after === null ? 'owner-found' : 'owner-found-between', values })
-  } else {
-    parts.push({ code: from === null ? 'owner-set' : 'owner-changed', values })
-  }
-  if (request) {
-    const { id, onBehalfOf } = request.requestedBy
-    const requester: VerifierMessage | string = onBehalfOf === undefined ? id : { code: 'on-behalf-of', values: { id, onBehalfOf } }
-    parts.push({ code: attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', values: { requester } })
-  } else if (actor.kind !== 'system') {
-    parts.push({ code: 'changed-by', values: { actor: actor.id } })
-  }
-  if (request?.reason) {
-    parts.push({ code: 'reason', values: { reason: JSON.stringify(request.reason) } })
-  }
-  if (imported) {
-    parts.push({ code: 'imported', values: { recordedAt } })
-  }
-  return parts.reduce((first, second) => ({ code: 'joined', values: { first, second } }))
+const findChanges = (roomId: string, facts: readonly RecordedFact[], filter: ExportFilter): readonly ListedOwnerChange[] => {
+  const changeIds = new Set(facts.filter(({ type }) => type === 'OwnerChanged').map(({ id }) => id))
+  return buildTrails(facts, filter).flatMap((trail) =>
+    trail.flatMap((item, index) => {
+      const previous = trail[index - 1]?.life === item.life ? trail[index - 1] : undefined
+      // The trail can begin with a change whose previous owner is outside the export.
+      const isLeadingChange = index === 0 && !hasWholeTrails(filter) && item.link === 'first' && changeIds.has(item.eventId)
+      const lastKnownOwner = item.from === null ? previous?.to : undefined
+      return previous || isLeadingChange ? { ...item, roomId, at: item.since ?? item.sinceWithin!.by, lastKnownOwner } : []
+    }),
+  )
 }

@@ -1,7 +1,8 @@
-import { areBytesEqual, asBytes, toBase64 } from '#audit/crypto'
+import { areBytesEqual, asBytes } from '#audit/crypto'
 import { decodeStrictBase64, getKeyFingerprint, verifyConsistencyProof, type Checkpoint } from '#audit/verify'
 import { isRoomOnlyFilter } from '../filter.js'
 import type { ExportHeader } from '../format.js'
+import { parseStatement } from '../statement.js'
 import { checkExportFooter } from './check-footer.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -18,8 +19,11 @@ export interface VerifyExportOptions {
   readonly allowUnsealed?: boolean | undefined
 }
 
-/** Normalizes the line endings of a signed note. Editors and clipboards often convert them, or drop the final newline. */
-export const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
+/** Undoes what editors, email, and clipboards do to a signed checkpoint's line endings, spaces, and blank lines. */
+export const normalizeNote = (note: string): string => {
+  const lines = note.split(/[\r\n]/).map((line) => line.trim().replaceAll(/\s+/g, ' '))
+  return `${lines.filter(Boolean).join('\n').replace('\n\u2014 ', '\n\n\u2014 ')}\n`
+}
 
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
@@ -45,6 +49,7 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
     checkContinuation(findings, scan, checkpoint, older)
   }
   const ok = findings.count() === 0
+  const statement = parseStatement(ok && scan.end?.seal !== undefined ? (scan.head?.notes ?? []) : [])
   return {
     ok,
     /** False if nothing in the file looks like an export, so there was nothing to verify. */
@@ -57,10 +62,12 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
     filtered: scan.head?.filtered ?? false,
     checkpoint,
     notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
+    /** Empty unless the export is verified and sealed. */
+    statement,
     /** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
     fingerprint: ok && checkpoint ? getKeyFingerprint(trust(checkpoint.origin)[0]!) : undefined,
     /** Present only if the export is verified. */
-    ownerChanges: ok ? scan.ownerChanges.describe(scan.head!.filter) : undefined,
+    ownerChanges: ok ? scan.ownerChanges.summarize(scan.head!.filter, statement.unreportedChanges) : undefined,
   }
 }
 
@@ -123,57 +130,6 @@ const buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }: Scanne
   }
   if (end?.seal !== undefined) {
     notes.push({ code: 'sealed' })
-    for (const note of head.notes ?? []) {
-      notes.push({ code: 'of-this-room', values: { note } })
-    }
   }
   return notes
-}
-
-/** Explains that a file is not an NDJSON export. */
-export const describeOtherFormat = (file: string): VerifierMessage => ({
-  code: /\.zip$/i.test(file) ? 'is-archive' : 'not-an-export',
-  values: { file },
-})
-
-/** Describes the key and the owner changes of a verified export. Show these messages after those of `describeVerdict`. */
-export const describeEvidence = ({ fingerprint, ownerChanges }: ExportVerdict, maxOwnerChanges = Infinity): readonly VerifierMessage[] => {
-  if (fingerprint === undefined || !ownerChanges) {
-    return []
-  }
-  const { heading, sentences } = ownerChanges
-  const omittedCount = sentences.length - maxOwnerChanges
-  return [
-    { code: 'fingerprint', values: { fingerprint } },
-    { code: 'compare-fingerprint' },
-    heading,
-    ...sentences.slice(0, maxOwnerChanges),
-    ...(omittedCount > 0 ? [{ code: 'more-owner-changes', values: { count: omittedCount } } as const] : []),
-  ]
-}
-
-/** Converts a verification result to messages. The first message says whether verification succeeded. */
-export const describeVerdict = ({
-  ok,
-  findings,
-  count,
-  events,
-  filtered,
-  filter,
-  checkpoint,
-  notes,
-}: ExportVerdict): readonly VerifierMessage[] => {
-  if (ok && checkpoint) {
-    return [
-      { code: filtered ? 'verified-filtered' : 'verified', values: { events, origin: checkpoint.origin, size: checkpoint.size } },
-      { code: 'root', values: { root: toBase64(checkpoint.root) } },
-      ...(filtered ? [{ code: 'filter', values: { filter: JSON.stringify(filter) } } as const] : []),
-      ...notes,
-    ]
-  }
-  return [
-    { code: count === 1 ? 'one-wrong' : 'not-verified', values: { count } },
-    ...findings.map(({ sentence }) => sentence),
-    ...(count > findings.length ? [{ code: 'more', values: { count: count - findings.length } } as const] : []),
-  ]
 }

@@ -19,6 +19,7 @@ import {
   type ExportFilter,
   type ExportSelector,
 } from '../filter.js'
+import type { LedgerStatement } from '../statement.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
@@ -40,6 +41,7 @@ export interface ExportRequest {
    * change.
    */
   readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
+  readonly statement?: LedgerStatement
   /** Resumes an export after the event with this ID. The header and all earlier events are omitted. */
   readonly after?: string | undefined
   /** The size of an older checkpoint. A filtered NDJSON export then includes a consistency proof for it. */

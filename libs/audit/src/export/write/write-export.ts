@@ -4,6 +4,7 @@ import { toCanonicalJson, signNote, type MissingEventRange } from '#audit'
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, type ExportFilter } from '../filter.js'
 import { formatExportRow, formatSealBody, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader } from '../format.js'
+import { formatStatement } from '../statement.js'
 import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** Thrown if the client asks to resume after an event that is not in the export. */
@@ -19,8 +20,9 @@ export class ResumePointNotFoundError extends Error {
  * @throws ResumePointNotFoundError if `after` is not in the export.
  */
 export async function* writeNdjson(source: ExportSource, request: ExportRequest): AsyncGenerator<string> {
-  const { filter, checkpoint, signer, notes = [], after, consistentWith, missingEvents } = request
+  const { filter, checkpoint, signer, statement = {}, after, consistentWith, missingEvents } = request
   const { size, origin } = checkpoint
+  const notes = [...(request.notes ?? []).map(({ text }) => text), ...formatStatement(statement)]
   const hasher = createSha256Hasher()
   const hints = createLeafHashPrefixCollector()
   const hashAndTerminate = (line: string): string => {
@@ -37,7 +39,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     size,
     origin,
     ...(signer && { sealed: true }),
-    ...(notes.length > 0 && { notes: notes.map(({ text }) => text) }),
+    ...(notes.length > 0 && { notes }),
     ...(consistentWith !== undefined && hasExportFilter(filter) && { consistentWith: proveConsistency(source, consistentWith, size) }),
     ...(missingEvents && { missingEvents: selectMissingEvents(missingEvents, filter) }),
   }

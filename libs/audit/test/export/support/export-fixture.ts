@@ -12,6 +12,7 @@ import {
   type NoteSigner,
 } from '#audit'
 import {
+  buildReport,
   readExportLines,
   createTrustedKeyLookup,
   verifyExport,
@@ -19,6 +20,8 @@ import {
   type ExportFilter,
   type TrustedKeyLookup,
   type ExportVerdict,
+  type LedgerStatement,
+  type ReportLanguage,
 } from '../../../src/export/index.js'
 import type { VerifyExportOptions } from '../../../src/export/verify/verify-export.js'
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
@@ -113,7 +116,10 @@ export interface FakeLedger extends ExportSource {
   readonly size: number
   checkpoint(size?: number): string
   /** Returns the export as a string. Pass `sealed: false` to omit the seal. */
-  export(filter?: ExportFilter, options?: { readonly size?: number; readonly sealed?: boolean; readonly after?: string }): Promise<string>
+  export(
+    filter?: ExportFilter,
+    options?: { readonly size?: number; readonly sealed?: boolean; readonly after?: string; readonly statement?: LedgerStatement },
+  ): Promise<string>
   verify(text: string | Buffer, options?: Partial<VerifyExportOptions>): Promise<ExportVerdict>
 }
 
@@ -150,8 +156,14 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
     signer,
     size: events.length,
     checkpoint,
-    export: async (filter = {}, { size = events.length, sealed = true, after } = {}) => {
-      const request = { filter, checkpoint: { size, origin: signer.name, note: checkpoint(size) }, after, ...(sealed && { signer }) }
+    export: async (filter = {}, { size = events.length, sealed = true, after, statement } = {}) => {
+      const request = {
+        filter,
+        checkpoint: { size, origin: signer.name, note: checkpoint(size) },
+        after,
+        statement,
+        ...(sealed && { signer }),
+      }
       return (await Array.fromAsync(writeNdjson(source, request))).join('')
     },
     verify: (text, { trust = trustSigner(signer), ...options } = {}) =>
@@ -173,4 +185,10 @@ export async function* toChunks(text: string | Buffer, size = 1000): AsyncGenera
   for (let from = 0; from < bytes.length; from += size) {
     yield bytes.subarray(from, from + size)
   }
+}
+
+/** Returns the sentences of a verdict's report, without its titles and its table. */
+export const listReportLines = (verdict: ExportVerdict, language: ReportLanguage = 'en'): readonly string[] => {
+  const { headline, sections } = buildReport(verdict, language)
+  return [headline, ...sections.flatMap(({ items = [], paragraphs = [] }) => [...items, ...paragraphs])]
 }

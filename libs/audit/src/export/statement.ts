@@ -1,0 +1,73 @@
+import { tryParseJson } from '#formats'
+import type { OwnerChange } from '#room'
+
+/** A period in which the ledger may have missed callbacks. `to` is null if it had not ended. */
+export interface StatedGap {
+  readonly from: string
+  readonly to: string | null
+  readonly cause: string
+}
+
+/** An owner change that no callback reported. */
+export interface StatedOwnerChange extends Pick<
+  OwnerChange,
+  'at' | 'sinceWithin' | 'to' | 'eventId' | 'operationId' | 'attribution' | 'imported'
+> {
+  readonly roomId: string
+  readonly lastKnownOwner?: string | undefined
+}
+
+/**
+ * What the ledger says about an export, beyond its events. The seal covers it, but the Merkle tree does not. It is written as strings in the
+ * first line's `notes`, because released verifiers reject new fields.
+ */
+export interface LedgerStatement {
+  readonly coverageSince?: string | undefined
+  readonly gaps?: readonly StatedGap[] | undefined
+  readonly expiredBefore?: string | undefined
+  /** The remaining fields appear only in evidence. */
+  readonly zone?: string | undefined
+  readonly createdAt?: string | undefined
+  /** Present if the export leaves out the events that reveal these changes. */
+  readonly unreportedChanges?: readonly StatedOwnerChange[] | undefined
+}
+
+/** These prefixes are a released format. See docs/reference/export-format.md. */
+const prefixes = {
+  coverageSince: 'Coverage recorded since: ',
+  gaps: 'Coverage gap: ',
+  expiredBefore: 'Records may have expired before: ',
+  zone: 'Time zone: ',
+  createdAt: 'Created at: ',
+  unreportedChanges: 'Unreported owner changes: ',
+} satisfies Record<keyof LedgerStatement, string>
+
+export const formatStatement = (statement: LedgerStatement): readonly string[] => {
+  const values = {
+    ...statement,
+    gaps: statement.gaps?.map(({ from, to, cause }) => `${from} to ${to ?? 'open'} (${cause})`),
+    unreportedChanges: statement.unreportedChanges && JSON.stringify(statement.unreportedChanges),
+  }
+  return Object.entries(prefixes).flatMap(([name, prefix]) =>
+    [values[name as keyof LedgerStatement] ?? []].flat().map((value) => prefix + value),
+  )
+}
+
+/** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
+export const parseStatement = (notes: readonly string[]): LedgerStatement & { readonly otherNotes: readonly string[] } => {
+  const read = (prefix: string): readonly string[] =>
+    notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length))
+  const parseGap = (value: string): StatedGap => {
+    const [from = '', , to = '', cause = ''] = value.split(' ')
+    return { from, to: to === 'open' ? null : to, cause: cause.slice(1, -1) }
+  }
+  return {
+    coverageSince: read(prefixes.coverageSince)[0],
+    gaps: read(prefixes.gaps).map(parseGap),
+    expiredBefore: read(prefixes.expiredBefore)[0],
+    zone: read(prefixes.zone)[0],
+    createdAt: read(prefixes.createdAt)[0],
+    unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? '') as readonly StatedOwnerChange[] | undefined,
+    otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix))),
+  }
+}

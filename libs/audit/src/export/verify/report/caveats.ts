@@ -1,0 +1,68 @@
+import type { StatedGap } from '../../statement.js'
+import type { VerifierMessage, VerifierMessageCode } from '../messages.js'
+import type { ExportVerdict } from '../verify-export.js'
+import type { Wording } from './wording.js'
+
+const proofNoteCodes: readonly VerifierMessageCode[] = ['filtered', 'whole-room', 'sealed', 'continues']
+const gapCauses = ['not-running', 'rejecting', 'restored', 'instance-silent'] as const
+const briefStopMs = 60_000
+
+/** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
+export const isProofNote = ({ code }: VerifierMessage): boolean => proofNoteCodes.includes(code)
+
+/** Brief stops are counted in one sentence, so that routine restarts do not bury an outage. */
+export const isBriefStop = ({ from, to, cause }: StatedGap): boolean =>
+  cause === 'not-running' && to !== null && Date.parse(to) - Date.parse(from) < briefStopMs
+
+export const describeGap = ({ from, to, cause }: StatedGap, { say, formatTime }: Wording): string => {
+  const knownCause = gapCauses.find((name) => name === cause)
+  return say('gap', {
+    from: formatTime(from),
+    to: to === null ? say('export-time') : formatTime(to),
+    cause: knownCause ? say(`cause-${knownCause}`) : cause,
+  })
+}
+
+/** Lists every known reason why a verified export may not tell the whole story. */
+export const listCaveats = ({ statement, filter, notes, ownerChanges }: ExportVerdict, wording: Wording): readonly string[] => {
+  const { say, format, formatTime } = wording
+  const { coverageSince, gaps = [], expiredBefore, createdAt, otherNotes } = statement
+  const caveats = gaps.filter((gap) => !isBriefStop(gap)).map((gap) => describeGap(gap, wording))
+  if (expiredBefore !== undefined) {
+    caveats.unshift(say('expired', { time: formatTime(expiredBefore) }))
+  }
+  if (gaps.some(isBriefStop)) {
+    caveats.push(say('brief-stops', { count: gaps.filter(isBriefStop).length }))
+  }
+  if (coverageSince === undefined) {
+    caveats.push(say('no-statement'))
+  } else if ((filter.from ?? '') < coverageSince) {
+    caveats.push(say('before-coverage', { time: formatTime(coverageSince) }))
+  }
+  if (createdAt !== undefined && createdAt < (filter.to ?? '')) {
+    caveats.push(say('period-not-over'))
+  }
+  const unreportedCount = ownerChanges?.changes?.filter(({ sinceWithin }) => sinceWithin).length
+  if (unreportedCount) {
+    caveats.push(say('unreported-changes', { count: unreportedCount }))
+  }
+  if (ownerChanges?.limitation) {
+    caveats.push(format(ownerChanges.limitation))
+  }
+  return [
+    ...caveats,
+    ...notes.filter((note) => !isProofNote(note)).map(format),
+    ...otherNotes.map((note) => translateRoomNote(note, wording)),
+  ]
+}
+
+/** Matches the notes of `findUncertainOwnershipPeriods`, which every release writes in English. */
+const roomNotePattern = /^Life (\d+): (owner|end of the room) unknown (?:before|between (\S+Z) and) (\S+Z)[:.]/
+
+const translateRoomNote = (note: string, { say, formatBounds }: Wording): string => {
+  const [, life, subject, after = null, by] = roomNotePattern.exec(note) ?? []
+  if (life === undefined || by === undefined) {
+    return say('ledger-note', { note })
+  }
+  return say(subject === 'owner' ? 'owner-unknown' : 'end-unknown', { life, when: formatBounds({ after, by }) })
+}

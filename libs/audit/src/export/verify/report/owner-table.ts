@@ -1,0 +1,68 @@
+import { formatCsvRow, type CsvColumns } from '#formats'
+import type { ListedOwnerChange } from '../owner-changes.js'
+import type { Wording } from './wording.js'
+
+export interface ReportTable {
+  readonly columns: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+}
+
+const columnTitles = ['column-time', 'column-room', 'column-from', 'column-to', 'column-by', 'column-remarks'] as const
+
+export const buildOwnerTable = (changes: readonly ListedOwnerChange[], wording: Wording): ReportTable => ({
+  columns: columnTitles.map((code) => wording.say(code)),
+  rows: changes.map((change) => buildRow(change, wording)),
+})
+
+const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[] => {
+  const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change
+  const { say, formatTime, formatBounds } = wording
+  const remarks = [
+    sinceWithin && say('unreported'),
+    imported && say('imported'),
+    request?.reason && say('reason', { reason: request.reason }),
+  ]
+  return [
+    sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
+    roomId,
+    from ?? (lastKnownOwner === undefined ? say('unknown') : say('last-known', { owner: lastKnownOwner })),
+    to,
+    describeAuthor(change, wording),
+    remarks.filter(Boolean).join(' '),
+  ]
+}
+
+const getOperator = ({ actor }: ListedOwnerChange): string | undefined => (actor?.kind === 'system' ? undefined : actor?.id)
+
+const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => {
+  if (!change.request) {
+    return getOperator(change) ?? say('unknown')
+  }
+  const { id, onBehalfOf } = change.request.requestedBy
+  const requester = onBehalfOf === undefined ? id : say('on-behalf-of', { id, onBehalfOf })
+  return say(change.attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', { requester })
+}
+
+/** The names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
+const csvColumns: CsvColumns<ListedOwnerChange> = {
+  at: ({ at }) => at,
+  roomId: ({ roomId }) => roomId,
+  from: ({ from }) => from,
+  to: ({ to }) => to,
+  lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
+  sinceAfter: ({ sinceWithin }) => sinceWithin?.after,
+  sinceBy: ({ sinceWithin }) => sinceWithin?.by,
+  actorId: getOperator,
+  requestedBy: ({ request }) => request?.requestedBy.id,
+  onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
+  attribution: ({ attribution }) => attribution,
+  reason: ({ request }) => request?.reason,
+  imported: ({ imported }) => imported ?? false,
+  eventId: ({ eventId }) => eventId,
+}
+
+/** Formats owner changes for a spreadsheet. Times are in UTC. */
+export const formatOwnerChangesCsv = (changes: readonly ListedOwnerChange[]): string => {
+  const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)))
+  return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join('')}`
+}
