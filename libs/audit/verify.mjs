@@ -277,7 +277,7 @@ var englishMessages = {
 	"cause-rejecting": "the ledger rejected callbacks",
 	"cause-restored": "a restore from a backup lost this period",
 	"cause-instance-silent": "one of the ledger's instances stopped reporting",
-	"brief-stops": "Pauses of under a minute, such as restarts, in which a callback could have been missed: {count}.",
+	"brief-restarts": "Orderly restarts of under a minute, in which a callback could have been missed: {count}.",
 	"before-coverage": "The ledger has tracked its own downtime since {time}. Whether it missed anything before then is unknown.",
 	"no-statement": "This file has no signed statement on downtime or retention, so it is unknown whether the period is complete.",
 	"period-not-over": "The period had not ended when this file was exported.",
@@ -687,6 +687,889 @@ var formatOwnerChangesCsv = (changes) => {
 	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
 	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
 };
+var factTypeSet = /* @__PURE__ */ new Set([
+	"RoomCreated",
+	"RoomUpdated",
+	"OwnerChanged",
+	"RoomDestroyed",
+	"RoomMetadataSet",
+	"RoomMetadataDeleted",
+	"RoomAdminsChanged",
+	"RoomObserved"
+]);
+var isFact = (event) => factTypeSet.has(event.type);
+/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
+var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
+// libs/room/src/lost-lives.ts
+/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
+var sameEndToleranceMs = 6e4;
+var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
+/**
+* True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
+* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
+* delayed report of the first destruction.
+* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
+*/
+var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
+	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
+};
+/**
+* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+* @param start The index of the first event after the room was previously destroyed.
+* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+* reconciliation check that found the room.
+*/
+var findStartOfUnreportedLife = (sorted, start, endedAt) => {
+	for (let index = start; index < sorted.length; index += 1) {
+		const { summary } = sorted[index];
+		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
+		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
+	}
+};
+/**
+* Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
+* event that shows that the room did not exist.
+*/
+var findFirstFact = (sorted, start, destroyIndex) => {
+	const destroyedAt = sorted[destroyIndex].summary.occurredAt;
+	let first = destroyIndex;
+	for (let index = destroyIndex - 1; index >= start; index -= 1) {
+		const { type, exists, occurredAt } = sorted[index].summary;
+		if (type === "RoomDestroyed" || exists === false && isMuchLater(destroyedAt, occurredAt)) break;
+		if (exists !== false) first = index;
+	}
+	return first;
+};
+/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
+var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
+/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
+var withPlausibleTime = (times) => {
+	const { occurredAt, timeSource, recordedAt } = times;
+	if (!(timeSource === "eventTime" || timeSource === "createTime") || isPlausibleTime(occurredAt, recordedAt)) return times;
+	return {
+		...times,
+		occurredAt: recordedAt,
+		timeSource: "received",
+		claimedAt: occurredAt
+	};
+};
+/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
+var getReportedOwners = ({ data }) => {
+	const { from, to, owner, lastInfo, exists } = data;
+	return {
+		from,
+		to: to ?? owner ?? lastInfo?.owner,
+		exists
+	};
+};
+var summarizeFact = (fact) => {
+	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
+	const { from, to, exists } = getReportedOwners(fact);
+	return {
+		eventId: fact.id,
+		type: fact.type,
+		occurredAt,
+		occurredAfter,
+		timeSource,
+		source,
+		from,
+		to,
+		exists
+	};
+};
+/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
+var rankByType = {
+	RoomCreated: 0,
+	RoomMetadataSet: 1,
+	RoomMetadataDeleted: 1,
+	RoomAdminsChanged: 1,
+	RoomUpdated: 2,
+	OwnerChanged: 3,
+	RoomObserved: 4,
+	RoomDestroyed: 5
+};
+var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
+	eventId,
+	type,
+	occurredAt
+});
+/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
+var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) || compareStrings(a.eventId, b.eventId);
+/** Returns the later of two timestamps, which must have the same format. */
+var maxTimestamp = (a, b) => a > b ? a : b;
+/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
+var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
+/** The lifecycle state of a room before its first event. */
+var initialLifecycle = {
+	life: 0,
+	isOpen: false
+};
+/**
+* Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
+* lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
+*/
+var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
+	const { type, exists } = summary;
+	const foundNoRoom = type === "RoomObserved" && exists === false;
+	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
+	return {
+		fact,
+		summary,
+		at,
+		life: beginsLife ? life + 1 : life,
+		beginsLife,
+		afterDestroy: !beginsLife && !isOpen && !foundNoRoom
+	};
+};
+/**
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
+* special handling:
+*
+* - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
+* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
+*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
+* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
+*   room.
+*
+* @param initial The room's lifecycle state before the first event.
+*/
+var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
+	return [...iterateRoomTimeline([...facts].map((fact) => ({
+		fact,
+		summary: summarize(fact)
+	})), initial)];
+};
+/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
+function* iterateRoomTimeline(facts, initial = initialLifecycle) {
+	const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary));
+	const deferredCreates = [];
+	let lifecycle = initial;
+	let { owner } = initial;
+	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
+	const place = ({ fact, summary }, at, beginsLostLife = false) => {
+		const next = beginsLostLife ? {
+			fact,
+			summary,
+			at,
+			life: lifecycle.life + 1,
+			beginsLife: true,
+			afterDestroy: false
+		} : createNextTimelineEntry(lifecycle, fact, summary, at);
+		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
+		const previousOwner = next.beginsLife ? void 0 : owner;
+		owner = isOpen ? summary.to ?? previousOwner : void 0;
+		lifecycle = {
+			life: next.life,
+			isOpen
+		};
+		return next;
+	};
+	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
+	for (let index = 0; index < sorted.length; index += 1) {
+		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
+		const next = sorted[index];
+		const { type, occurredAt } = next.summary;
+		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
+			deferredCreates.push(next);
+			continue;
+		}
+		const placed = place(next, occurredAt, index === lostLifeStart);
+		yield placed;
+		if (type !== "RoomDestroyed") continue;
+		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
+		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
+	}
+}
+/**
+* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
+* which is rare for a timestamp with millisecond precision.
+*/
+var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
+/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
+var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
+/**
+* Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
+* callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
+* @param reportedAt The time of the last event that reported the old value.
+*/
+var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) => {
+	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
+	return maxTimestamp(reportedAt, occurredAfter);
+};
+var isDestroyedWithinSecond = (sorted, index, create) => {
+	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return true;
+		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
+	}
+	return false;
+};
+/**
+* Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
+* to Carla". The array is modified in place.
+*/
+var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
+	const { type, occurredAt } = sorted[index].summary;
+	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
+	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
+	let end = index + 2;
+	while (isTied(sorted[end])) end += 1;
+	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
+	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
+};
+/**
+* Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
+* owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
+* same time, each of their previous owners is a candidate.
+*
+* Events after the room's destruction are ignored, so that they cannot change its last owner.
+*/
+var findExpectedFinalOwners = (sorted, start, isOpen) => {
+	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
+	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
+	const next = sorted[nextIndex]?.summary;
+	if (!next || next.type === "RoomCreated") return [];
+	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
+	const owners = [];
+	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
+	return owners;
+};
+/**
+* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
+*/
+var maxExhaustiveChainLength = 8;
+/**
+* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
+* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
+* @param owner The owner before the changes, if known.
+* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
+*/
+var orderAsChain = (tied, owner, finalOwners) => {
+	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
+	const cache = /* @__PURE__ */ new Map();
+	const findBestChain = (remaining, previousOwner) => {
+		if (remaining.length === 0) return {
+			order: [],
+			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
+		};
+		const key = JSON.stringify([remaining, previousOwner]);
+		const cached = cache.get(key);
+		if (cached) return cached;
+		const [best] = remaining.map((next) => {
+			const { from, to } = tied[next].summary;
+			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
+			const others = remaining.filter((index) => index !== next);
+			const rest = findBestChain(others, to);
+			return {
+				order: [next, ...rest.order],
+				leadingGap,
+				gaps: leadingGap + rest.gaps
+			};
+		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
+		cache.set(key, best);
+		return best;
+	};
+	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
+};
+/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
+var orderAsChainGreedily = (tied, owner) => {
+	const remaining = [...tied];
+	const ordered = [];
+	while (remaining.length > 0) {
+		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
+		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
+		ordered.push(...remaining.splice(Math.max(0, next), 1));
+	}
+	return ordered;
+};
+/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
+var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
+// libs/room/src/on-air/events.ts
+var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
+var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
+var onAirStreamPrefix = "onAir-";
+var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
+var roomStreamPrefix = `room-`;
+var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
+/** Extracts the room ID from the name of a room stream. */
+var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
+/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
+var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
+// libs/room/src/field-checks.ts
+var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+var isString$1 = (value) => typeof value === "string";
+var isNumber = (value) => typeof value === "number";
+var isBoolean$1 = (value) => typeof value === "boolean";
+var isTime = (value) => typeof value === "string" && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value));
+var optional$1 = (check) => (value) => value === void 0 || check(value);
+var oneOf = (...values) => (value) => values.includes(value);
+var arrayOf = (check) => (value) => Array.isArray(value) && value.every(check);
+var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
+/** Unknown fields are allowed, because a newer release may add them. */
+var objectWith = (checksByName) => {
+	const checks = Object.entries(checksByName);
+	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
+};
+var optionalString$1 = optional$1(isString$1);
+/** Accepts a string or `null`, because erased text is stored as `null`. */
+var isText = (value) => value === null || isString$1(value);
+var optionalText = optional$1(isText);
+var optionalNumber = optional$1(isNumber);
+var optionalBoolean = optional$1(isBoolean$1);
+// libs/room/src/validate-event.ts
+var infoFields = {
+	roomName: optionalText,
+	maxMemberCount: optionalNumber,
+	isMessageDisabled: optionalBoolean,
+	coverUrl: optionalText,
+	category: optional$1(arrayOf(isNumber)),
+	activityStatus: optionalNumber,
+	isPublicVisible: optionalBoolean,
+	takeSeatMode: optionalString$1,
+	notice: optionalText,
+	roomType: optionalString$1,
+	seatTemplate: optionalString$1,
+	isSeatEnabled: optionalBoolean,
+	maxSeatCount: optionalNumber,
+	customInfo: optionalText,
+	backgroundUrl: optionalText,
+	isUnlimitedRoomEnabled: optionalBoolean
+};
+var statisticsFields = {
+	totalViewers: optionalNumber,
+	totalGiftsSent: optionalNumber,
+	totalGiftCoins: optionalNumber,
+	totalUniqueGiftSenders: optionalNumber,
+	totalLikesReceived: optionalNumber
+};
+var info = objectWith(infoFields);
+var statistics = optional$1(objectWith(statisticsFields));
+var vendor = objectWith({
+	requestId: optionalString$1,
+	errorCode: optionalNumber,
+	errorInfo: optionalText
+});
+var requestedBy = objectWith({
+	kind: isString$1,
+	id: isString$1,
+	onBehalfOf: optionalString$1
+});
+var request = {
+	operationId: isString$1,
+	roomId: isString$1,
+	parameters: objectWith({
+		...infoFields,
+		owner: optionalString$1,
+		newOwner: optionalString$1
+	}),
+	reason: optionalText,
+	requestedBy
+};
+var dataFields = {
+	RoomCreated: {
+		roomId: isString$1,
+		owner: optionalString$1,
+		info
+	},
+	RoomUpdated: {
+		roomId: isString$1,
+		info
+	},
+	OwnerChanged: {
+		roomId: isString$1,
+		from: optionalString$1,
+		to: isString$1
+	},
+	RoomDestroyed: {
+		roomId: isString$1,
+		cause: isText,
+		statistics,
+		lastInfo: optional$1(objectWith({
+			...infoFields,
+			owner: optionalString$1
+		}))
+	},
+	RoomMetadataSet: {
+		roomId: isString$1,
+		entries: (value) => isObject$1(value) && Object.values(value).every(isText)
+	},
+	RoomMetadataDeleted: {
+		roomId: isString$1,
+		keys: arrayOf(isString$1)
+	},
+	RoomAdminsChanged: {
+		roomId: isString$1,
+		change: oneOf("add", "delete"),
+		admins: arrayOf(isString$1)
+	},
+	RoomObserved: {
+		roomId: isString$1,
+		exists: isBoolean$1,
+		owner: optionalString$1,
+		info: optional$1(info)
+	},
+	RoomCreationRequested: request,
+	RoomUpdateRequested: request,
+	OwnerChangeRequested: request,
+	RoomDestructionRequested: request,
+	RequestAccepted: {
+		operationId: isString$1,
+		vendor,
+		statistics
+	},
+	RequestRejected: {
+		operationId: isString$1,
+		vendor,
+		cause: optionalString$1
+	},
+	RequestUnresolved: {
+		operationId: isString$1,
+		cause: isString$1,
+		vendor: optional$1(vendor)
+	},
+	SubjectErased: { erasureId: isString$1 },
+	LivesEmptied: { erasureId: isString$1 },
+	AnomalyReviewed: {
+		eventId: isString$1,
+		kinds: arrayOf(isString$1),
+		note: isText,
+		requestedBy
+	}
+};
+var onAirDataFields = {
+	SeatsChanged: {
+		roomId: isString$1,
+		seats: arrayOf(objectWith({
+			index: isNumber,
+			account: isText
+		}))
+	},
+	PresenceChanged: {
+		roomId: isString$1,
+		accounts: arrayOf(isString$1),
+		online: isBoolean$1,
+		cause: isText
+	}
+};
+var toChecksByType = (fieldsByType) => new Map(Object.entries(fieldsByType).map(([type, fields]) => [type, Object.entries(fields)]));
+var roomDataChecks = toChecksByType(dataFields);
+toChecksByType(onAirDataFields);
+var metadataChecks = Object.entries({
+	schema: (value) => Number.isInteger(value) && value >= 1,
+	occurredAt: isTime,
+	recordedAt: isTime,
+	source: isString$1,
+	timeSource: isString$1,
+	actor: objectWith({
+		kind: isString$1,
+		id: isString$1
+	}),
+	occurredAfter: optional$1(isTime),
+	claimedAt: optionalString$1,
+	operationId: optionalString$1,
+	callback: optional$1(objectWith({
+		command: isString$1,
+		body: isString$1,
+		receivedAt: optional$1(isTime)
+	}))
+});
+/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
+var emptiedMetadataChecks = Object.entries({
+	recordedAt: isTime,
+	erasure: objectWith({
+		id: isString$1,
+		commitment: isString$1
+	})
+});
+/**
+* Checks that an event has the metadata fields that all releases write to audited streams.
+* @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
+*/
+var findMetadataDefect = ({ type, metadata }) => {
+	const field = findInvalidField$1(metadata, type === "Emptied" ? emptiedMetadataChecks : metadataChecks);
+	return field === void 0 ? void 0 : `metadata.${field} is missing or invalid`;
+};
+/**
+* Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
+* accept everything that any release has written.
+* @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
+*/
+var findRoomEventDefect = (roomId, event) => findDefect(roomId, event, roomDataChecks);
+var findDefect = (roomId, event, dataChecksByType) => {
+	const metadataDefect = findMetadataDefect(event);
+	const { schema, erasure } = event.metadata;
+	if (metadataDefect !== void 0 || Number(schema) > 1 || event.type === "Emptied") return metadataDefect;
+	const checks = dataChecksByType.get(event.type);
+	if (!checks) return "the event type is unknown";
+	const data = event.data;
+	const field = findInvalidField$1(data, checks);
+	if (field !== void 0) return `data.${field} is missing or invalid`;
+	const { roomId: roomIdInData = roomId } = data;
+	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
+	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
+};
+// libs/room/src/evidence.ts
+/** Compares two field values, which are scalars or short lists of integers. */
+var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
+// libs/room/src/room.ts
+/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
+var keepFirstCopies = (events) => {
+	const firstCopies = /* @__PURE__ */ new Map();
+	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? Infinity)) firstCopies.set(event.id, event);
+	return firstCopies.size === events.length ? events : [...firstCopies.values()];
+};
+/**
+* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
+* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
+* property access.
+*/
+var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
+	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
+	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
+	const { receivedAt, receivedFrom } = callback ?? {};
+	const isImported = receivedFrom === "import";
+	return {
+		id,
+		type,
+		data,
+		revision,
+		metadata: {
+			occurredAt,
+			recordedAt,
+			timeSource,
+			claimedAt,
+			occurredAfter,
+			source,
+			actor,
+			operationId,
+			attribution,
+			erasure
+		},
+		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
+		backfilled: receivedAt !== void 0 || isImported ? {
+			receivedAt,
+			isImported
+		} : void 0
+	};
+};
+/**
+* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
+* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
+*/
+var sortAndDeduplicate = (facts) => {
+	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
+	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
+	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
+	const duplicates = new Set(laterCopies);
+	return sorted.filter((fact) => !duplicates.has(fact));
+};
+/**
+* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
+* callback's raw bytes, because their duplicates can have different IDs.
+*/
+var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
+	type,
+	metadata.occurredAt,
+	data,
+	metadata.actor
+]);
+// libs/room/src/as-of.ts
+/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
+var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
+/** True if an event that occurred at `time` passes the `at` filter. */
+var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
+/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
+var groupByRoomLife = (placed) => {
+	const lives = [];
+	let lastAbsentAt = null;
+	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
+		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
+		if (effective.length === 0) continue;
+		const { summary, at } = effective[0];
+		const previous = lives.at(-1);
+		if (previous && !previous.end) lives[lives.length - 1] = {
+			...previous,
+			end: endBetween(previous.placed.at(-1).at, at)
+		};
+		lives.push({
+			life,
+			placed: effective,
+			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
+			end: getLifeEnd(effective)
+		});
+		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
+	}
+	return lives;
+};
+var endBetween = (after, by) => after < by ? { untilWithin: {
+	after,
+	by
+} } : { until: by };
+var getLifeEnd = (effective) => {
+	const { summary, at } = effective.at(-1);
+	if (summary.type !== "RoomDestroyed") return;
+	if (!isDestroyEventFromReconciliation(summary)) return { until: at };
+	const previous = effective.at(-2);
+	return { untilWithin: {
+		after: previous ? getEarliestChangeTime(summary, previous.at) : null,
+		by: at
+	} };
+};
+/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
+var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
+/**
+* Splits a broadcast into intervals in which a field had a single value.
+* @param getValue Returns the value that an event reports for the field, if any.
+*/
+var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
+	const spans = [];
+	/** The last time at which the field's most recent value was confirmed. */
+	let lastKnownAt = earliestStart;
+	for (const reportedBy of placed) {
+		const value = getValue(reportedBy);
+		if (value === void 0) continue;
+		const { summary, at } = reportedBy;
+		const isChange = hasExactChangeTime(summary);
+		const reportedFrom = isChange ? summary.from : void 0;
+		const latest = spans.at(-1);
+		if (latest && !isChange && isSameValue(value, latest.value)) {
+			lastKnownAt = at;
+			continue;
+		}
+		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
+			spans.pop();
+			lastKnownAt = latest.sinceWithin?.after ?? null;
+		}
+		const previous = spans.at(-1);
+		if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) lastKnownAt = getEarliestChangeTime(summary, lastKnownAt);
+		const bounds = {
+			after: lastKnownAt,
+			by: at
+		};
+		const isGap = reportedFrom !== void 0 && !(previous && isSameValue(reportedFrom, previous.value));
+		const isChangeMissing = isGap || !isChange;
+		if (previous) setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at });
+		if (isGap) spans.push({
+			value: reportedFrom,
+			from: null,
+			since: null,
+			sinceWithin: bounds,
+			until: at,
+			untilWithin: void 0,
+			link: "inferred",
+			reportedBy
+		});
+		spans.push({
+			value,
+			from: reportedFrom ?? (isChange && previous ? previous.value : null),
+			since: isChange ? at : null,
+			sinceWithin: isChange ? void 0 : bounds,
+			until: null,
+			untilWithin: void 0,
+			link: getLink(summary, previous === void 0, isChangeMissing),
+			reportedBy
+		});
+		lastKnownAt = at;
+	}
+	const last = spans.at(-1);
+	if (end && last) setSpanEnd(last, end);
+	return spans;
+};
+var getLink = ({ type }, isFirst, isChangeMissing) => {
+	if (type === "RoomDestroyed") return "inferred";
+	if (isFirst) return "first";
+	return isChangeMissing ? "gap" : "continuous";
+};
+/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
+var isAfterUnreportedChange = ({ link, from }, previous) => previous !== void 0 && (link === "inferred" || link === "gap" && from === null);
+/**
+* True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
+* by the time of the event.
+*/
+var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type !== "RoomObserved" && source !== "reconciliation";
+/**
+* True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
+* For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
+* between. If `value` is Ben, the result is false.
+*/
+var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
+/**
+* True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
+* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
+*/
+var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
+/** Sets the end of a span in place, overwriting the existing end if there is one. */
+var setSpanEnd = (span, end) => {
+	span.until = "until" in end ? end.until : null;
+	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
+};
+/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
+var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
+// libs/room/src/owner-trail.ts
+/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
+/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
+var toOwnerTrailEntry = (fact) => {
+	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
+	const { revision } = fact;
+	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
+	const imported = isImported(fact) || void 0;
+	return {
+		...summarizeFact(fact),
+		revision,
+		occurredAfter,
+		claimedAt,
+		recordedAt,
+		actor,
+		operationId,
+		attribution,
+		imported,
+		...cause
+	};
+};
+/**
+* Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
+* @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
+* @param initial The room's lifecycle state before the first entry.
+*/
+var readOwnerTrail = (entries, asOf = {}, initial) => {
+	const items = getOwnerTrailAsOf(buildTrailItems(groupByRoomLife(buildRoomTimeline([...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime), (entry) => entry, initial)), asOf.at), asOf.at);
+	const gaps = findGaps(items);
+	return {
+		items,
+		continuous: gaps.length === 0,
+		gaps
+	};
+};
+/**
+* Returns one owner trail item for each ownership period in the given broadcasts.
+* @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
+*/
+var buildTrailItems = (lives, at) => lives.flatMap((life) => {
+	const spans = getOwnerPeriodsInLife(life);
+	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
+	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
+});
+/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
+var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
+/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
+var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
+	snapshot,
+	emptied
+})).items;
+/**
+* Finds the owner changes in one broadcast that were recorded after a newer change.
+* @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
+*/
+var findLateChanges = (placed, spanStarts) => {
+	const late = /* @__PURE__ */ new Set();
+	let lowestLaterRevision = Infinity;
+	for (const placedFact of placed.toReversed()) {
+		const { type, revision } = placedFact.fact;
+		if (type !== "OwnerChanged" && !spanStarts.has(placedFact)) continue;
+		if (lowestLaterRevision < revision) late.add(placedFact);
+		lowestLaterRevision = Math.min(lowestLaterRevision, revision);
+	}
+	return late;
+};
+/**
+* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
+* the owner.
+*/
+var unknownActor = {
+	kind: "system",
+	id: "unknown"
+};
+var toTrailItem = (life, span, isLate) => {
+	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
+	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
+	const isInferred = link === "inferred";
+	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
+	return {
+		life,
+		from,
+		to,
+		since,
+		sinceWithin,
+		until,
+		untilWithin,
+		timeSource,
+		occurredAfter,
+		claimedAt,
+		actor,
+		source,
+		imported,
+		operationId,
+		attribution,
+		eventId,
+		recordedAt,
+		revision,
+		link,
+		late: !isInferred && isLate
+	};
+};
+var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
+var hasBegun = ({ since, sinceWithin }, at) => hasPassed(since, sinceWithin, at) ?? "yes";
+var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at) ?? "no";
+/**
+* Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
+* both are missing.
+*/
+var hasPassed = (time, bounds, at) => {
+	if (time !== null) return time <= at ? "yes" : "no";
+	if (!bounds) return;
+	if (bounds.by <= at) return "yes";
+	return isWithinBounds(at, bounds) ? "maybe" : "no";
+};
+/** Removes the end of a period that had not yet ended at `at`. */
+var reopenIfNotEnded = (item, at) => {
+	if (hasEnded(item, at) !== "no") return item;
+	const { untilWithin: _, ...rest } = item;
+	return {
+		...rest,
+		until: null
+	};
+};
+/** Formats time bounds for display, such as "unknown between … and …". */
+var describeTimeBounds = ({ after, by }) => after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`;
+/** Returns the uncertain periods of an owner trail in chronological order. */
+var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
+	const { life, to, sinceWithin, untilWithin, eventId } = item;
+	const caveats = [];
+	if (sinceWithin) {
+		const previous = items[index - 1]?.life === life ? items[index - 1] : void 0;
+		const owners = previous === void 0 ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`;
+		const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`;
+		const gap = previous && isAfterUnreportedChange(item, previous) ? {
+			life,
+			expected: previous.to,
+			found: to,
+			eventId
+		} : void 0;
+		caveats.push({
+			bounds: sinceWithin,
+			note: {
+				eventId,
+				text
+			},
+			gap
+		});
+	}
+	const isLastOfLife = items[index + 1]?.life !== life;
+	if (untilWithin && isLastOfLife) caveats.push({
+		bounds: untilWithin,
+		note: {
+			eventId,
+			text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.`
+		}
+	});
+	return caveats;
+});
+// libs/room/src/coverage.ts
+var briefRestartMs = 6e4;
+/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
+var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
+var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? Infinity;
 // libs/audit/src/export/verify/report/caveats.ts
 var proofNoteCodes = [
 	"filtered",
@@ -700,11 +1583,8 @@ var gapCauses = [
 	"restored",
 	"instance-silent"
 ];
-var briefStopMs = 6e4;
 /** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
 var isProofNote = ({ code }) => proofNoteCodes.includes(code);
-/** Brief stops are counted in one sentence, so that routine restarts do not bury an outage. */
-var isBriefStop = ({ from, to, cause }) => cause === "not-running" && to !== null && Date.parse(to) - Date.parse(from) < briefStopMs;
 var describeGap = ({ from, to, cause }, { say, formatTime }) => {
 	const knownCause = gapCauses.find((name) => name === cause);
 	return say("gap", {
@@ -717,9 +1597,9 @@ var describeGap = ({ from, to, cause }, { say, formatTime }) => {
 var listCaveats = ({ statement, filter, notes, ownerChanges }, wording) => {
 	const { say, format, formatTime } = wording;
 	const { coverageSince, gaps = [], expiredBefore, createdAt, otherNotes } = statement;
-	const caveats = gaps.filter((gap) => !isBriefStop(gap)).map((gap) => describeGap(gap, wording));
+	const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording));
 	if (expiredBefore !== void 0) caveats.unshift(say("expired", { time: formatTime(expiredBefore) }));
-	if (gaps.some(isBriefStop)) caveats.push(say("brief-stops", { count: gaps.filter(isBriefStop).length }));
+	if (gaps.some(isBriefRestart)) caveats.push(say("brief-restarts", { count: gaps.filter(isBriefRestart).length }));
 	if (coverageSince === void 0) caveats.push(say("no-statement"));
 	else if ((filter.from ?? "") < coverageSince) caveats.push(say("before-coverage", { time: formatTime(coverageSince) }));
 	if (createdAt !== void 0 && createdAt < (filter.to ?? "")) caveats.push(say("period-not-over"));
@@ -844,7 +1724,7 @@ var messageCatalogs = {
 		"cause-rejecting": "账本拒收了回调",
 		"cause-restored": "恢复备份时丢失了这段记录",
 		"cause-instance-silent": "账本的一个实例失去联系",
-		"brief-stops": "不足一分钟的暂停（如重启）共 {count} 次，其间可能漏收回调。",
+		"brief-restarts": "不足一分钟的正常重启共 {count} 次，其间可能漏收回调。",
 		"before-coverage": "账本自 {time} 起记录自身的停机时间，此前是否有遗漏无从得知。",
 		"no-statement": "此文件没有关于停机或保留策略的签名声明，因此无法得知该时段是否完整。",
 		"period-not-over": "导出此文件时，该时段尚未结束。",
@@ -1040,7 +1920,7 @@ var listDetails = ({ checkpoint, filtered, filter, notes, statement }, wording) 
 		...notes.filter((note) => isProofNote(note) && note.code !== "continues").map(format),
 		statement.unreportedChanges && say("stated-changes"),
 		statement.coverageSince && say("coverage-since", { time: statement.coverageSince }),
-		...(statement.gaps ?? []).filter(isBriefStop).map((gap) => describeGap(gap, wording))
+		...(statement.gaps ?? []).filter(isBriefRestart).map((gap) => describeGap(gap, wording))
 	].filter((line) => typeof line === "string");
 };
 // libs/audit/src/base64.ts
@@ -1928,12 +2808,12 @@ var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, 
 var parseExportLine = (bytes) => {
 	const text = decodeUtf8(bytes) ?? "";
 	const fields = tryParseJson(text);
-	if (!isObject$1(fields)) return {
+	if (!isObject(fields)) return {
 		is: "unreadable",
 		why: { code: "is-no-json" }
 	};
 	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
-	const invalid = findInvalidField$1(fields, {
+	const invalid = findInvalidField(fields, {
 		head: headFields,
 		row: rowFields,
 		end: endFields
@@ -2003,60 +2883,60 @@ var matchesStringified = (fields, text) => {
 	}
 };
 /** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
-var findInvalidField$1 = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
-var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
+var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 /** Arrays are accepted because other programs can store an array as an event's data or metadata. */
 var isObjectOrArray = (value) => typeof value === "object" && value !== null;
-var isString$1 = (value) => typeof value === "string";
+var isString = (value) => typeof value === "string";
 var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
-var isBoolean$1 = (value) => typeof value === "boolean";
-var optional$1 = (check) => (value) => value === void 0 || check(value);
-var optionalString$1 = optional$1(isString$1);
-var isStrings = (value) => Array.isArray(value) && value.every(isString$1);
-var optionalStrings = optional$1(isStrings);
+var isBoolean = (value) => typeof value === "boolean";
+var optional = (check) => (value) => value === void 0 || check(value);
+var optionalString = optional(isString);
+var isStrings = (value) => Array.isArray(value) && value.every(isString);
+var optionalStrings = optional(isStrings);
 var filterFields = {
-	roomId: optionalString$1,
-	account: optionalString$1,
-	subject: optionalString$1,
-	from: optionalString$1,
-	to: optionalString$1,
+	roomId: optionalString,
+	account: optionalString,
+	subject: optionalString,
+	from: optionalString,
+	to: optionalString,
 	types: optionalStrings
 };
 var eventFields = {
-	id: isString$1,
-	stream: isString$1,
+	id: isString,
+	stream: isString,
 	revision: isCount,
-	type: isString$1,
+	type: isString,
 	data: isObjectOrArray,
 	metadata: isObjectOrArray
 };
 var headFields = {
 	roomLedgerExport: isCount,
-	filtered: isBoolean$1,
-	filter: (value) => isObject$1(value) && findInvalidField$1(value, filterFields) === void 0,
-	size: optional$1(isCount),
-	origin: optionalString$1,
-	sealed: optional$1(isBoolean$1),
+	filtered: isBoolean,
+	filter: (value) => isObject(value) && findInvalidField(value, filterFields) === void 0,
+	size: optional(isCount),
+	origin: optionalString,
+	sealed: optional(isBoolean),
 	notes: optionalStrings,
-	consistentWith: optional$1((value) => isObject$1(value) && findInvalidField$1(value, {
+	consistentWith: optional((value) => isObject(value) && findInvalidField(value, {
 		size: isCount,
 		proof: isStrings
 	}) === void 0),
-	missingEvents: optional$1(isMissingEventList)
+	missingEvents: optional(isMissingEventList)
 };
 var rowFields = {
-	leaf: isString$1,
-	salt: optionalString$1,
-	erasure: optionalString$1,
-	content: (value) => isObject$1(value) && findInvalidField$1(value, eventFields) === void 0,
-	index: optional$1(isCount),
+	leaf: isString,
+	salt: optionalString,
+	erasure: optionalString,
+	content: (value) => isObject(value) && findInvalidField(value, eventFields) === void 0,
+	index: optional(isCount),
 	proof: optionalStrings
 };
 var endFields = {
-	checkpoint: isString$1,
+	checkpoint: isString,
 	events: isCount,
-	leaves: optionalString$1,
-	seal: optionalString$1
+	leaves: optionalString,
+	seal: optionalString
 };
 // libs/audit/src/export/verify/trust.ts
 /**
@@ -2080,8 +2960,8 @@ var createTrustedKeyLookup = (key, statements = [], name) => {
 /** Extracts the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
 var parseRotationStatements = (response) => {
 	const parsed = tryParseJson(response);
-	const items = isObject$1(parsed) ? parsed["items"] : void 0;
-	if (!Array.isArray(items) || !items.every(isObject$1)) return;
+	const items = isObject(parsed) ? parsed["items"] : void 0;
+	if (!Array.isArray(items) || !items.every(isObject)) return;
 	return items.map(({ statement }) => statement).filter((statement) => typeof statement === "string");
 };
 /**
@@ -2139,884 +3019,6 @@ var groupBy = (items, getKey) => {
 	}
 	return groups;
 };
-var factTypeSet = /* @__PURE__ */ new Set([
-	"RoomCreated",
-	"RoomUpdated",
-	"OwnerChanged",
-	"RoomDestroyed",
-	"RoomMetadataSet",
-	"RoomMetadataDeleted",
-	"RoomAdminsChanged",
-	"RoomObserved"
-]);
-var isFact = (event) => factTypeSet.has(event.type);
-/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
-var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
-// libs/room/src/lost-lives.ts
-/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
-var sameEndToleranceMs = 6e4;
-var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
-/**
-* True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
-* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
-* delayed report of the first destruction.
-* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
-*/
-var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
-	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
-};
-/**
-* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
-* @param start The index of the first event after the room was previously destroyed.
-* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
-* reconciliation check that found the room.
-*/
-var findStartOfUnreportedLife = (sorted, start, endedAt) => {
-	for (let index = start; index < sorted.length; index += 1) {
-		const { summary } = sorted[index];
-		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
-		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
-	}
-};
-/**
-* Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
-* event that shows that the room did not exist.
-*/
-var findFirstFact = (sorted, start, destroyIndex) => {
-	const destroyedAt = sorted[destroyIndex].summary.occurredAt;
-	let first = destroyIndex;
-	for (let index = destroyIndex - 1; index >= start; index -= 1) {
-		const { type, exists, occurredAt } = sorted[index].summary;
-		if (type === "RoomDestroyed" || exists === false && isMuchLater(destroyedAt, occurredAt)) break;
-		if (exists !== false) first = index;
-	}
-	return first;
-};
-/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
-var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
-/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
-var withPlausibleTime = (times) => {
-	const { occurredAt, timeSource, recordedAt } = times;
-	if (!(timeSource === "eventTime" || timeSource === "createTime") || isPlausibleTime(occurredAt, recordedAt)) return times;
-	return {
-		...times,
-		occurredAt: recordedAt,
-		timeSource: "received",
-		claimedAt: occurredAt
-	};
-};
-/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
-var getReportedOwners = ({ data }) => {
-	const { from, to, owner, lastInfo, exists } = data;
-	return {
-		from,
-		to: to ?? owner ?? lastInfo?.owner,
-		exists
-	};
-};
-var summarizeFact = (fact) => {
-	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
-	const { from, to, exists } = getReportedOwners(fact);
-	return {
-		eventId: fact.id,
-		type: fact.type,
-		occurredAt,
-		occurredAfter,
-		timeSource,
-		source,
-		from,
-		to,
-		exists
-	};
-};
-/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
-var rankByType = {
-	RoomCreated: 0,
-	RoomMetadataSet: 1,
-	RoomMetadataDeleted: 1,
-	RoomAdminsChanged: 1,
-	RoomUpdated: 2,
-	OwnerChanged: 3,
-	RoomObserved: 4,
-	RoomDestroyed: 5
-};
-var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
-	eventId,
-	type,
-	occurredAt
-});
-/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
-var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) || compareStrings(a.eventId, b.eventId);
-/** Returns the later of two timestamps, which must have the same format. */
-var maxTimestamp = (a, b) => a > b ? a : b;
-/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
-var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
-/** The lifecycle state of a room before its first event. */
-var initialLifecycle = {
-	life: 0,
-	isOpen: false
-};
-/**
-* Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
-* lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
-*/
-var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
-	const { type, exists } = summary;
-	const foundNoRoom = type === "RoomObserved" && exists === false;
-	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
-	return {
-		fact,
-		summary,
-		at,
-		life: beginsLife ? life + 1 : life,
-		beginsLife,
-		afterDestroy: !beginsLife && !isOpen && !foundNoRoom
-	};
-};
-/**
-* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
-* special handling:
-*
-* - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
-* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
-*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
-* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
-*   room.
-*
-* @param initial The room's lifecycle state before the first event.
-*/
-var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
-	return [...iterateRoomTimeline([...facts].map((fact) => ({
-		fact,
-		summary: summarize(fact)
-	})), initial)];
-};
-/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
-function* iterateRoomTimeline(facts, initial = initialLifecycle) {
-	const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary));
-	const deferredCreates = [];
-	let lifecycle = initial;
-	let { owner } = initial;
-	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
-	const place = ({ fact, summary }, at, beginsLostLife = false) => {
-		const next = beginsLostLife ? {
-			fact,
-			summary,
-			at,
-			life: lifecycle.life + 1,
-			beginsLife: true,
-			afterDestroy: false
-		} : createNextTimelineEntry(lifecycle, fact, summary, at);
-		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
-		const previousOwner = next.beginsLife ? void 0 : owner;
-		owner = isOpen ? summary.to ?? previousOwner : void 0;
-		lifecycle = {
-			life: next.life,
-			isOpen
-		};
-		return next;
-	};
-	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
-	for (let index = 0; index < sorted.length; index += 1) {
-		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
-		const next = sorted[index];
-		const { type, occurredAt } = next.summary;
-		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
-			deferredCreates.push(next);
-			continue;
-		}
-		const placed = place(next, occurredAt, index === lostLifeStart);
-		yield placed;
-		if (type !== "RoomDestroyed") continue;
-		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
-		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
-	}
-}
-/**
-* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
-* which is rare for a timestamp with millisecond precision.
-*/
-var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
-/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
-var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
-/**
-* Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
-* callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
-* @param reportedAt The time of the last event that reported the old value.
-*/
-var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) => {
-	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
-	return maxTimestamp(reportedAt, occurredAfter);
-};
-var isDestroyedWithinSecond = (sorted, index, create) => {
-	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
-		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return true;
-		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
-	}
-	return false;
-};
-/**
-* Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
-* to Carla". The array is modified in place.
-*/
-var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
-	const { type, occurredAt } = sorted[index].summary;
-	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
-	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
-	let end = index + 2;
-	while (isTied(sorted[end])) end += 1;
-	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
-	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
-};
-/**
-* Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
-* owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
-* same time, each of their previous owners is a candidate.
-*
-* Events after the room's destruction are ignored, so that they cannot change its last owner.
-*/
-var findExpectedFinalOwners = (sorted, start, isOpen) => {
-	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
-	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
-	const next = sorted[nextIndex]?.summary;
-	if (!next || next.type === "RoomCreated") return [];
-	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
-	const owners = [];
-	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
-	return owners;
-};
-/**
-* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
-*/
-var maxExhaustiveChainLength = 8;
-/**
-* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
-* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
-* @param owner The owner before the changes, if known.
-* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
-*/
-var orderAsChain = (tied, owner, finalOwners) => {
-	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
-	const cache = /* @__PURE__ */ new Map();
-	const findBestChain = (remaining, previousOwner) => {
-		if (remaining.length === 0) return {
-			order: [],
-			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
-		};
-		const key = JSON.stringify([remaining, previousOwner]);
-		const cached = cache.get(key);
-		if (cached) return cached;
-		const [best] = remaining.map((next) => {
-			const { from, to } = tied[next].summary;
-			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
-			const others = remaining.filter((index) => index !== next);
-			const rest = findBestChain(others, to);
-			return {
-				order: [next, ...rest.order],
-				leadingGap,
-				gaps: leadingGap + rest.gaps
-			};
-		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
-		cache.set(key, best);
-		return best;
-	};
-	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
-};
-/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
-var orderAsChainGreedily = (tied, owner) => {
-	const remaining = [...tied];
-	const ordered = [];
-	while (remaining.length > 0) {
-		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
-		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
-		ordered.push(...remaining.splice(Math.max(0, next), 1));
-	}
-	return ordered;
-};
-/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
-var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
-// libs/room/src/on-air/events.ts
-var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
-var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
-var onAirStreamPrefix = "onAir-";
-var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
-var roomStreamPrefix = `room-`;
-var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
-/** Extracts the room ID from the name of a room stream. */
-var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
-/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
-var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
-// libs/room/src/field-checks.ts
-var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-var isString = (value) => typeof value === "string";
-var isNumber = (value) => typeof value === "number";
-var isBoolean = (value) => typeof value === "boolean";
-var isTime = (value) => typeof value === "string" && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value));
-var optional = (check) => (value) => value === void 0 || check(value);
-var oneOf = (...values) => (value) => values.includes(value);
-var arrayOf = (check) => (value) => Array.isArray(value) && value.every(check);
-var findInvalidField = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
-/** Unknown fields are allowed, because a newer release may add them. */
-var objectWith = (checksByName) => {
-	const checks = Object.entries(checksByName);
-	return (value) => isObject(value) && findInvalidField(value, checks) === void 0;
-};
-var optionalString = optional(isString);
-/** Accepts a string or `null`, because erased text is stored as `null`. */
-var isText = (value) => value === null || isString(value);
-var optionalText = optional(isText);
-var optionalNumber = optional(isNumber);
-var optionalBoolean = optional(isBoolean);
-// libs/room/src/validate-event.ts
-var infoFields = {
-	roomName: optionalText,
-	maxMemberCount: optionalNumber,
-	isMessageDisabled: optionalBoolean,
-	coverUrl: optionalText,
-	category: optional(arrayOf(isNumber)),
-	activityStatus: optionalNumber,
-	isPublicVisible: optionalBoolean,
-	takeSeatMode: optionalString,
-	notice: optionalText,
-	roomType: optionalString,
-	seatTemplate: optionalString,
-	isSeatEnabled: optionalBoolean,
-	maxSeatCount: optionalNumber,
-	customInfo: optionalText,
-	backgroundUrl: optionalText,
-	isUnlimitedRoomEnabled: optionalBoolean
-};
-var statisticsFields = {
-	totalViewers: optionalNumber,
-	totalGiftsSent: optionalNumber,
-	totalGiftCoins: optionalNumber,
-	totalUniqueGiftSenders: optionalNumber,
-	totalLikesReceived: optionalNumber
-};
-var info = objectWith(infoFields);
-var statistics = optional(objectWith(statisticsFields));
-var vendor = objectWith({
-	requestId: optionalString,
-	errorCode: optionalNumber,
-	errorInfo: optionalText
-});
-var requestedBy = objectWith({
-	kind: isString,
-	id: isString,
-	onBehalfOf: optionalString
-});
-var request = {
-	operationId: isString,
-	roomId: isString,
-	parameters: objectWith({
-		...infoFields,
-		owner: optionalString,
-		newOwner: optionalString
-	}),
-	reason: optionalText,
-	requestedBy
-};
-var dataFields = {
-	RoomCreated: {
-		roomId: isString,
-		owner: optionalString,
-		info
-	},
-	RoomUpdated: {
-		roomId: isString,
-		info
-	},
-	OwnerChanged: {
-		roomId: isString,
-		from: optionalString,
-		to: isString
-	},
-	RoomDestroyed: {
-		roomId: isString,
-		cause: isText,
-		statistics,
-		lastInfo: optional(objectWith({
-			...infoFields,
-			owner: optionalString
-		}))
-	},
-	RoomMetadataSet: {
-		roomId: isString,
-		entries: (value) => isObject(value) && Object.values(value).every(isText)
-	},
-	RoomMetadataDeleted: {
-		roomId: isString,
-		keys: arrayOf(isString)
-	},
-	RoomAdminsChanged: {
-		roomId: isString,
-		change: oneOf("add", "delete"),
-		admins: arrayOf(isString)
-	},
-	RoomObserved: {
-		roomId: isString,
-		exists: isBoolean,
-		owner: optionalString,
-		info: optional(info)
-	},
-	RoomCreationRequested: request,
-	RoomUpdateRequested: request,
-	OwnerChangeRequested: request,
-	RoomDestructionRequested: request,
-	RequestAccepted: {
-		operationId: isString,
-		vendor,
-		statistics
-	},
-	RequestRejected: {
-		operationId: isString,
-		vendor,
-		cause: optionalString
-	},
-	RequestUnresolved: {
-		operationId: isString,
-		cause: isString,
-		vendor: optional(vendor)
-	},
-	SubjectErased: { erasureId: isString },
-	LivesEmptied: { erasureId: isString },
-	AnomalyReviewed: {
-		eventId: isString,
-		kinds: arrayOf(isString),
-		note: isText,
-		requestedBy
-	}
-};
-var onAirDataFields = {
-	SeatsChanged: {
-		roomId: isString,
-		seats: arrayOf(objectWith({
-			index: isNumber,
-			account: isText
-		}))
-	},
-	PresenceChanged: {
-		roomId: isString,
-		accounts: arrayOf(isString),
-		online: isBoolean,
-		cause: isText
-	}
-};
-var toChecksByType = (fieldsByType) => new Map(Object.entries(fieldsByType).map(([type, fields]) => [type, Object.entries(fields)]));
-var roomDataChecks = toChecksByType(dataFields);
-toChecksByType(onAirDataFields);
-var metadataChecks = Object.entries({
-	schema: (value) => Number.isInteger(value) && value >= 1,
-	occurredAt: isTime,
-	recordedAt: isTime,
-	source: isString,
-	timeSource: isString,
-	actor: objectWith({
-		kind: isString,
-		id: isString
-	}),
-	occurredAfter: optional(isTime),
-	claimedAt: optionalString,
-	operationId: optionalString,
-	callback: optional(objectWith({
-		command: isString,
-		body: isString,
-		receivedAt: optional(isTime)
-	}))
-});
-/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
-var emptiedMetadataChecks = Object.entries({
-	recordedAt: isTime,
-	erasure: objectWith({
-		id: isString,
-		commitment: isString
-	})
-});
-/**
-* Checks that an event has the metadata fields that all releases write to audited streams.
-* @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
-*/
-var findMetadataDefect = ({ type, metadata }) => {
-	const field = findInvalidField(metadata, type === "Emptied" ? emptiedMetadataChecks : metadataChecks);
-	return field === void 0 ? void 0 : `metadata.${field} is missing or invalid`;
-};
-/**
-* Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
-* accept everything that any release has written.
-* @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
-*/
-var findRoomEventDefect = (roomId, event) => findDefect(roomId, event, roomDataChecks);
-var findDefect = (roomId, event, dataChecksByType) => {
-	const metadataDefect = findMetadataDefect(event);
-	const { schema, erasure } = event.metadata;
-	if (metadataDefect !== void 0 || Number(schema) > 1 || event.type === "Emptied") return metadataDefect;
-	const checks = dataChecksByType.get(event.type);
-	if (!checks) return "the event type is unknown";
-	const data = event.data;
-	const field = findInvalidField(data, checks);
-	if (field !== void 0) return `data.${field} is missing or invalid`;
-	const { roomId: roomIdInData = roomId } = data;
-	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
-	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
-};
-// libs/room/src/evidence.ts
-/** Compares two field values, which are scalars or short lists of integers. */
-var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
-// libs/room/src/room.ts
-/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
-var keepFirstCopies = (events) => {
-	const firstCopies = /* @__PURE__ */ new Map();
-	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? Infinity)) firstCopies.set(event.id, event);
-	return firstCopies.size === events.length ? events : [...firstCopies.values()];
-};
-/**
-* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
-* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
-* property access.
-*/
-var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
-	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
-	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
-	const { receivedAt, receivedFrom } = callback ?? {};
-	const isImported = receivedFrom === "import";
-	return {
-		id,
-		type,
-		data,
-		revision,
-		metadata: {
-			occurredAt,
-			recordedAt,
-			timeSource,
-			claimedAt,
-			occurredAfter,
-			source,
-			actor,
-			operationId,
-			attribution,
-			erasure
-		},
-		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
-		backfilled: receivedAt !== void 0 || isImported ? {
-			receivedAt,
-			isImported
-		} : void 0
-	};
-};
-/**
-* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
-* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
-*/
-var sortAndDeduplicate = (facts) => {
-	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
-	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
-	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
-	const duplicates = new Set(laterCopies);
-	return sorted.filter((fact) => !duplicates.has(fact));
-};
-/**
-* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
-* callback's raw bytes, because their duplicates can have different IDs.
-*/
-var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
-	type,
-	metadata.occurredAt,
-	data,
-	metadata.actor
-]);
-// libs/room/src/as-of.ts
-/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
-var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
-/** True if an event that occurred at `time` passes the `at` filter. */
-var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
-/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
-var groupByRoomLife = (placed) => {
-	const lives = [];
-	let lastAbsentAt = null;
-	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
-		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
-		if (effective.length === 0) continue;
-		const { summary, at } = effective[0];
-		const previous = lives.at(-1);
-		if (previous && !previous.end) lives[lives.length - 1] = {
-			...previous,
-			end: endBetween(previous.placed.at(-1).at, at)
-		};
-		lives.push({
-			life,
-			placed: effective,
-			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
-			end: getLifeEnd(effective)
-		});
-		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
-	}
-	return lives;
-};
-var endBetween = (after, by) => after < by ? { untilWithin: {
-	after,
-	by
-} } : { until: by };
-var getLifeEnd = (effective) => {
-	const { summary, at } = effective.at(-1);
-	if (summary.type !== "RoomDestroyed") return;
-	if (!isDestroyEventFromReconciliation(summary)) return { until: at };
-	const previous = effective.at(-2);
-	return { untilWithin: {
-		after: previous ? getEarliestChangeTime(summary, previous.at) : null,
-		by: at
-	} };
-};
-/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
-var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
-/**
-* Splits a broadcast into intervals in which a field had a single value.
-* @param getValue Returns the value that an event reports for the field, if any.
-*/
-var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
-	const spans = [];
-	/** The last time at which the field's most recent value was confirmed. */
-	let lastKnownAt = earliestStart;
-	for (const reportedBy of placed) {
-		const value = getValue(reportedBy);
-		if (value === void 0) continue;
-		const { summary, at } = reportedBy;
-		const isChange = hasExactChangeTime(summary);
-		const reportedFrom = isChange ? summary.from : void 0;
-		const latest = spans.at(-1);
-		if (latest && !isChange && isSameValue(value, latest.value)) {
-			lastKnownAt = at;
-			continue;
-		}
-		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
-			spans.pop();
-			lastKnownAt = latest.sinceWithin?.after ?? null;
-		}
-		const previous = spans.at(-1);
-		if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) lastKnownAt = getEarliestChangeTime(summary, lastKnownAt);
-		const bounds = {
-			after: lastKnownAt,
-			by: at
-		};
-		const isGap = reportedFrom !== void 0 && !(previous && isSameValue(reportedFrom, previous.value));
-		const isChangeMissing = isGap || !isChange;
-		if (previous) setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at });
-		if (isGap) spans.push({
-			value: reportedFrom,
-			from: null,
-			since: null,
-			sinceWithin: bounds,
-			until: at,
-			untilWithin: void 0,
-			link: "inferred",
-			reportedBy
-		});
-		spans.push({
-			value,
-			from: reportedFrom ?? (isChange && previous ? previous.value : null),
-			since: isChange ? at : null,
-			sinceWithin: isChange ? void 0 : bounds,
-			until: null,
-			untilWithin: void 0,
-			link: getLink(summary, previous === void 0, isChangeMissing),
-			reportedBy
-		});
-		lastKnownAt = at;
-	}
-	const last = spans.at(-1);
-	if (end && last) setSpanEnd(last, end);
-	return spans;
-};
-var getLink = ({ type }, isFirst, isChangeMissing) => {
-	if (type === "RoomDestroyed") return "inferred";
-	if (isFirst) return "first";
-	return isChangeMissing ? "gap" : "continuous";
-};
-/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
-var isAfterUnreportedChange = ({ link, from }, previous) => previous !== void 0 && (link === "inferred" || link === "gap" && from === null);
-/**
-* True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
-* by the time of the event.
-*/
-var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type !== "RoomObserved" && source !== "reconciliation";
-/**
-* True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
-* For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
-* between. If `value` is Ben, the result is false.
-*/
-var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
-/**
-* True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
-* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
-*/
-var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
-/** Sets the end of a span in place, overwriting the existing end if there is one. */
-var setSpanEnd = (span, end) => {
-	span.until = "until" in end ? end.until : null;
-	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
-};
-/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
-var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
-// libs/room/src/owner-trail.ts
-/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
-/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
-var toOwnerTrailEntry = (fact) => {
-	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
-	const { revision } = fact;
-	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
-	const imported = isImported(fact) || void 0;
-	return {
-		...summarizeFact(fact),
-		revision,
-		occurredAfter,
-		claimedAt,
-		recordedAt,
-		actor,
-		operationId,
-		attribution,
-		imported,
-		...cause
-	};
-};
-/**
-* Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
-* @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
-* @param initial The room's lifecycle state before the first entry.
-*/
-var readOwnerTrail = (entries, asOf = {}, initial) => {
-	const items = getOwnerTrailAsOf(buildTrailItems(groupByRoomLife(buildRoomTimeline([...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime), (entry) => entry, initial)), asOf.at), asOf.at);
-	const gaps = findGaps(items);
-	return {
-		items,
-		continuous: gaps.length === 0,
-		gaps
-	};
-};
-/**
-* Returns one owner trail item for each ownership period in the given broadcasts.
-* @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
-*/
-var buildTrailItems = (lives, at) => lives.flatMap((life) => {
-	const spans = getOwnerPeriodsInLife(life);
-	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
-	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
-});
-/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
-var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
-/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
-var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
-	snapshot,
-	emptied
-})).items;
-/**
-* Finds the owner changes in one broadcast that were recorded after a newer change.
-* @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
-*/
-var findLateChanges = (placed, spanStarts) => {
-	const late = /* @__PURE__ */ new Set();
-	let lowestLaterRevision = Infinity;
-	for (const placedFact of placed.toReversed()) {
-		const { type, revision } = placedFact.fact;
-		if (type !== "OwnerChanged" && !spanStarts.has(placedFact)) continue;
-		if (lowestLaterRevision < revision) late.add(placedFact);
-		lowestLaterRevision = Math.min(lowestLaterRevision, revision);
-	}
-	return late;
-};
-/**
-* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
-* the owner.
-*/
-var unknownActor = {
-	kind: "system",
-	id: "unknown"
-};
-var toTrailItem = (life, span, isLate) => {
-	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
-	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
-	const isInferred = link === "inferred";
-	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
-	return {
-		life,
-		from,
-		to,
-		since,
-		sinceWithin,
-		until,
-		untilWithin,
-		timeSource,
-		occurredAfter,
-		claimedAt,
-		actor,
-		source,
-		imported,
-		operationId,
-		attribution,
-		eventId,
-		recordedAt,
-		revision,
-		link,
-		late: !isInferred && isLate
-	};
-};
-var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
-var hasBegun = ({ since, sinceWithin }, at) => hasPassed(since, sinceWithin, at) ?? "yes";
-var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at) ?? "no";
-/**
-* Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
-* both are missing.
-*/
-var hasPassed = (time, bounds, at) => {
-	if (time !== null) return time <= at ? "yes" : "no";
-	if (!bounds) return;
-	if (bounds.by <= at) return "yes";
-	return isWithinBounds(at, bounds) ? "maybe" : "no";
-};
-/** Removes the end of a period that had not yet ended at `at`. */
-var reopenIfNotEnded = (item, at) => {
-	if (hasEnded(item, at) !== "no") return item;
-	const { untilWithin: _, ...rest } = item;
-	return {
-		...rest,
-		until: null
-	};
-};
-/** Formats time bounds for display, such as "unknown between … and …". */
-var describeTimeBounds = ({ after, by }) => after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`;
-/** Returns the uncertain periods of an owner trail in chronological order. */
-var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
-	const { life, to, sinceWithin, untilWithin, eventId } = item;
-	const caveats = [];
-	if (sinceWithin) {
-		const previous = items[index - 1]?.life === life ? items[index - 1] : void 0;
-		const owners = previous === void 0 ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`;
-		const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`;
-		const gap = previous && isAfterUnreportedChange(item, previous) ? {
-			life,
-			expected: previous.to,
-			found: to,
-			eventId
-		} : void 0;
-		caveats.push({
-			bounds: sinceWithin,
-			note: {
-				eventId,
-				text
-			},
-			gap
-		});
-	}
-	const isLastOfLife = items[index + 1]?.life !== life;
-	if (untilWithin && isLastOfLife) caveats.push({
-		bounds: untilWithin,
-		note: {
-			eventId,
-			text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.`
-		}
-	});
-	return caveats;
-});
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
@@ -3108,6 +3110,7 @@ var prefixes = {
 	createdAt: "Created at: ",
 	unreportedChanges: "Unreported owner changes: "
 };
+var cleanStopSuffix = " after a clean stop";
 /** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
 var parseStatement = (notes) => {
 	const read = (prefix) => notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length));
@@ -3116,7 +3119,8 @@ var parseStatement = (notes) => {
 		return {
 			from,
 			to: to === "open" ? null : to,
-			cause: cause.slice(1, -1)
+			cause: cause.slice(1, -1),
+			cleanStop: value.endsWith(cleanStopSuffix) || void 0
 		};
 	};
 	return {

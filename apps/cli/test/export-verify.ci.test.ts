@@ -163,6 +163,13 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     expect(existsSync(pathTo('other.ndjson'))).toBe(false)
   })
 
+  it("starts over if the ledger's notes have changed since the partial download", async () => {
+    const [header, row] = readFileSync(pathTo('room-one.ndjson'), 'utf8').split('\n')
+    writeFileSync(pathTo('outdated.ndjson.part'), `${JSON.stringify({ ...JSON.parse(header!), notes: ['Outdated'] })}\n${row}\n`)
+    expect(await runExport('outdated.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
+    expect(await run(['verify', pathTo('outdated.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject({ code: 0 })
+  })
+
   it('rejects an export that has no closing signature, but accepts it with a warning if --allow-unsealed is set', async () => {
     const [header, ...rows] = readFileSync(pathTo('room-one.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)

@@ -212,7 +212,7 @@ describe('the ledger, when a value is uncertain', () => {
     expect(report.text).toContain(`Broadcast 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
     expect(report.text.replaceAll(/<.?time>/g, '').split(unknownPeriod).length - 1).toBeGreaterThanOrEqual(3)
     const ndjson = await fetch(`${world.url}/v1/audit/export?roomId=unknown-gap`, { headers: { Authorization: `Bearer ${world.secret}` } })
-    expect(JSON.parse((await ndjson.text()).split('\n')[0]!).notes).toEqual([
+    expect(JSON.parse((await ndjson.text()).split('\n')[0]!).notes.filter((note) => !note.startsWith('Coverage'))).toEqual([
       `Life 1: owner ${unknownPeriod}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
     ])
     const csv = await world.api('get', '/v1/audit/export').query({ roomId: 'unknown-gap', format: 'csv' }).expect(200)

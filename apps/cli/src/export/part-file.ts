@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { constants } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
@@ -65,7 +66,7 @@ export interface PartialExport {
  * Reads the partial file of an NDJSON export, and truncates an incomplete last line.
  * @param filter the filter that the file's header line must contain
  * @param consistentWith the size of an older checkpoint. A filtered export must contain a consistency proof for that size.
- * @returns the progress so far, or undefined if the file has too little content to resume from
+ * @returns the progress so far, or undefined if the file has too little content to resume from, or does not match its seal
  * @throws UserError if the file belongs to a different export
  */
 export const readPartialFile = async (
@@ -76,6 +77,7 @@ export const readPartialFile = async (
 ): Promise<PartialExport | undefined> => {
   let header: Partial<ExportHeader> | undefined
   let lastLine: Buffer | undefined
+  const hashBeforeLastLine = createHash('sha256')
   let [lines, bytes] = [0, 0]
   for await (const line of splitLines(file.createReadStream({ start: 0, autoClose: false }))) {
     if (!line.ended) {
@@ -86,18 +88,23 @@ export const readPartialFile = async (
     if (lines === 1) {
       header = parseLine(line.bytes)
     } else {
-      lastLine = Buffer.from(line.bytes)
+      hashBeforeLastLine.update(lastLine!).update('\n')
     }
+    lastLine = Buffer.from(line.bytes)
   }
-  if (!lastLine) {
+  if (!lastLine || lines === 1) {
     return undefined
   }
-  const { checkpoint, content } = parseLine<ExportFooter & ExportRow>(lastLine) ?? {}
+  const { checkpoint, seal, content } = parseLine<ExportFooter & ExportRow>(lastLine) ?? {}
   const after = checkpoint === undefined ? content?.id : undefined
   const hasValidLastLine = after !== undefined || checkpoint !== undefined
   const hasSameProof = !header?.filtered || header.consistentWith?.size === consistentWith
   if (typeof header?.size !== 'number' || !isDeepStrictEqual(header.filter, filter) || !hasSameProof || !hasValidLastLine) {
     throw new UserError(`${path} belongs to a different export: remove it, or use the same filters as before`)
+  }
+  // The notes in the first line can change between two attempts, for example if a silent instance returns.
+  if (seal !== undefined && !seal.includes(hashBeforeLastLine.digest('base64'))) {
+    return undefined
   }
   await file.truncate(bytes)
   return { size: header.size, events: checkpoint === undefined ? lines - 1 : lines - 2, bytes, after }

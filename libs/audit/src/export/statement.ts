@@ -1,12 +1,5 @@
 import { tryParseJson } from '#formats'
-import type { OwnerChange } from '#room'
-
-/** A period in which the ledger may have missed callbacks. `to` is null if it had not ended. */
-export interface StatedGap {
-  readonly from: string
-  readonly to: string | null
-  readonly cause: string
-}
+import type { CoverageGap, OwnerChange } from '#room'
 
 /** An owner change that no callback reported. */
 export interface StatedOwnerChange extends Pick<
@@ -23,7 +16,7 @@ export interface StatedOwnerChange extends Pick<
  */
 export interface LedgerStatement {
   readonly coverageSince?: string | undefined
-  readonly gaps?: readonly StatedGap[] | undefined
+  readonly gaps?: readonly CoverageGap[] | undefined
   readonly expiredBefore?: string | undefined
   /** The remaining fields appear only in evidence. */
   readonly zone?: string | undefined
@@ -41,11 +34,14 @@ const prefixes = {
   createdAt: 'Created at: ',
   unreportedChanges: 'Unreported owner changes: ',
 } satisfies Record<keyof LedgerStatement, string>
+const cleanStopSuffix = ' after a clean stop'
 
 export const formatStatement = (statement: LedgerStatement): readonly string[] => {
   const values = {
     ...statement,
-    gaps: statement.gaps?.map(({ from, to, cause }) => `${from} to ${to ?? 'open'} (${cause})`),
+    gaps: statement.gaps?.map(
+      ({ from, to, cause, cleanStop }) => `${from} to ${to ?? 'open'} (${cause})${cleanStop ? cleanStopSuffix : ''}`,
+    ),
     unreportedChanges: statement.unreportedChanges && JSON.stringify(statement.unreportedChanges),
   }
   return Object.entries(prefixes).flatMap(([name, prefix]) =>
@@ -57,9 +53,14 @@ export const formatStatement = (statement: LedgerStatement): readonly string[] =
 export const parseStatement = (notes: readonly string[]): LedgerStatement & { readonly otherNotes: readonly string[] } => {
   const read = (prefix: string): readonly string[] =>
     notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length))
-  const parseGap = (value: string): StatedGap => {
+  const parseGap = (value: string): CoverageGap => {
     const [from = '', , to = '', cause = ''] = value.split(' ')
-    return { from, to: to === 'open' ? null : to, cause: cause.slice(1, -1) }
+    return {
+      from,
+      to: to === 'open' ? null : to,
+      cause: cause.slice(1, -1) as CoverageGap['cause'],
+      cleanStop: value.endsWith(cleanStopSuffix) || undefined,
+    }
   }
   return {
     coverageSince: read(prefixes.coverageSince)[0],

@@ -26,7 +26,7 @@ describe('what may be missing', () => {
     [{ coverageSince: undefined }, 'unknown whether the period is complete'],
     [{ createdAt: at(59) }, 'had not ended'],
     [{ gaps: [{ from: at(1), to: at(3), cause: 'not-running' }] }, '00:03:00 +07:00: the ledger was not running'],
-    [{ gaps: [{ from: at(1), to: at(1), cause: 'not-running' }] }, 'under a minute'],
+    [{ gaps: [{ from: at(1), to: at(1), cause: 'not-running', cleanStop: true }] }, 'under a minute'],
     [{ gaps: [{ from: at(1), to: at(1), cause: 'restored' }] }, 'a restore'],
     [{ gaps: [{ from: at(1), to: null, cause: 'new-cause' }] }, 'until the time of the export: new-cause'],
   ])('reports %j', async (statement, words) => {

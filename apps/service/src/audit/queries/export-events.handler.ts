@@ -102,10 +102,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (unreportedChanges && isRefusal(unreportedChanges)) {
       return unreportedChanges
     }
-    const startedAt = firstRequest ? String(firstRequest.metadata['recordedAt']) : new Date().toISOString()
+    const startedAt = firstRequest && String(firstRequest.metadata['recordedAt'])
     const statement = {
       ...(await this.statements.describePeriod({ from, to }, startedAt)),
-      ...(evidence && { zone: evidence.zone, createdAt: startedAt, unreportedChanges }),
+      ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges }),
     }
 
     const origin = this.signingKey.verifier.name

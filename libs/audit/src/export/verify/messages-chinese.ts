@@ -104,7 +104,7 @@ export const chineseMessages: VerifierMessageCatalog = {
   'cause-rejecting': '账本拒收了回调',
   'cause-restored': '恢复备份时丢失了这段记录',
   'cause-instance-silent': '账本的一个实例失去联系',
-  'brief-stops': '不足一分钟的暂停（如重启）共 {count} 次，其间可能漏收回调。',
+  'brief-restarts': '不足一分钟的正常重启共 {count} 次，其间可能漏收回调。',
   'before-coverage': '账本自 {time} 起记录自身的停机时间，此前是否有遗漏无从得知。',
   'no-statement': '此文件没有关于停机或保留策略的签名声明，因此无法得知该时段是否完整。',
   'period-not-over': '导出此文件时，该时段尚未结束。',

@@ -121,7 +121,7 @@ export const englishMessages = {
   'cause-rejecting': 'the ledger rejected callbacks',
   'cause-restored': 'a restore from a backup lost this period',
   'cause-instance-silent': "one of the ledger's instances stopped reporting",
-  'brief-stops': 'Pauses of under a minute, such as restarts, in which a callback could have been missed: {count}.',
+  'brief-restarts': 'Orderly restarts of under a minute, in which a callback could have been missed: {count}.',
   'before-coverage': 'The ledger has tracked its own downtime since {time}. Whether it missed anything before then is unknown.',
   'no-statement': 'This file has no signed statement on downtime or retention, so it is unknown whether the period is complete.',
   'period-not-over': 'The period had not ended when this file was exported.',

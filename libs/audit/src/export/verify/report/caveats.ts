@@ -1,20 +1,16 @@
-import type { StatedGap } from '../../statement.js'
+import { isBriefRestart, type CoverageGap } from '#room'
 import type { VerifierMessage, VerifierMessageCode } from '../messages.js'
 import type { ExportVerdict } from '../verify-export.js'
 import type { Wording } from './wording.js'
 
 const proofNoteCodes: readonly VerifierMessageCode[] = ['filtered', 'whole-room', 'sealed', 'continues']
 const gapCauses = ['not-running', 'rejecting', 'restored', 'instance-silent'] as const
-const briefStopMs = 60_000
 
 /** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
 export const isProofNote = ({ code }: VerifierMessage): boolean => proofNoteCodes.includes(code)
 
-/** Brief stops are counted in one sentence, so that routine restarts do not bury an outage. */
-export const isBriefStop = ({ from, to, cause }: StatedGap): boolean =>
-  cause === 'not-running' && to !== null && Date.parse(to) - Date.parse(from) < briefStopMs
-
-export const describeGap = ({ from, to, cause }: StatedGap, { say, formatTime }: Wording): string => {
+export const describeGap = ({ from, to, cause }: CoverageGap, { say, formatTime }: Wording): string => {
+  // A later release may add a cause.
   const knownCause = gapCauses.find((name) => name === cause)
   return say('gap', {
     from: formatTime(from),
@@ -27,12 +23,13 @@ export const describeGap = ({ from, to, cause }: StatedGap, { say, formatTime }:
 export const listCaveats = ({ statement, filter, notes, ownerChanges }: ExportVerdict, wording: Wording): readonly string[] => {
   const { say, format, formatTime } = wording
   const { coverageSince, gaps = [], expiredBefore, createdAt, otherNotes } = statement
-  const caveats = gaps.filter((gap) => !isBriefStop(gap)).map((gap) => describeGap(gap, wording))
+  const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording))
   if (expiredBefore !== undefined) {
     caveats.unshift(say('expired', { time: formatTime(expiredBefore) }))
   }
-  if (gaps.some(isBriefStop)) {
-    caveats.push(say('brief-stops', { count: gaps.filter(isBriefStop).length }))
+  // Restarts share one sentence, so that they do not bury an outage.
+  if (gaps.some(isBriefRestart)) {
+    caveats.push(say('brief-restarts', { count: gaps.filter(isBriefRestart).length }))
   }
   if (coverageSince === undefined) {
     caveats.push(say('no-statement'))

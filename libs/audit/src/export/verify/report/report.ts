@@ -1,7 +1,7 @@
 import { toBase64 } from '#audit/crypto'
-import type { OwnerTrailItem } from '#room'
+import { isBriefRestart, type OwnerTrailItem } from '#room'
 import type { ExportVerdict } from '../verify-export.js'
-import { describeGap, isBriefStop, isProofNote, listCaveats } from './caveats.js'
+import { describeGap, isProofNote, listCaveats } from './caveats.js'
 import { buildOwnerTable, type ReportTable } from './owner-table.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
@@ -94,7 +94,7 @@ const listDetails = ({ checkpoint, filtered, filter, notes, statement }: ExportV
     ...notes.filter((note) => isProofNote(note) && note.code !== 'continues').map(format),
     statement.unreportedChanges && say('stated-changes'),
     statement.coverageSince && say('coverage-since', { time: statement.coverageSince }),
-    ...(statement.gaps ?? []).filter(isBriefStop).map((gap) => describeGap(gap, wording)),
+    ...(statement.gaps ?? []).filter(isBriefRestart).map((gap) => describeGap(gap, wording)),
   ]
   return lines.filter((line) => typeof line === 'string')
 }
