@@ -68,6 +68,8 @@ describe("the doctor's signing check", () => {
     expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(createKeyFile(join(directory, 'foreign.pem')), 1))
     expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/from another ledger/) })
+    writeFileSync(join(sink, 'checkpoint-2.1.txt'), signCheckpoint(key, 2))
+    expect(await checkSink()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restore 1, which the log does not record/) })
     expect((await check(file, `https://${closedAddress}/x`))[1]).toMatchObject({
       verdict: 'fix',
       message: expect.stringMatching(/did not respond/),

@@ -30,7 +30,7 @@ export { verifyRotation } from './notes/rotation.js'
 export { signRotationStatement, signNote, type NoteSigner } from './notes/sign.js'
 export { createNoteVerifier } from './notes/verifier.js'
 export { openCheckpointSink, type CheckpointSink } from './checkpoints/sink.js'
-export { parseSinkCheckpoint, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
+export { assertSinkRestoreRecorded, parseSinkCheckpoint, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
 export { inspectAuditLog } from './restores/inspect-log.js'
 export { appendRestore, maxRestoreReasonBytes, readRestores } from './restores/restore-stream.js'
 export {
@@ -41,5 +41,5 @@ export {
   type MissingEvents,
 } from './restores/scan-log.js'
 export * from './verify/index.js'
-export { getBucketUrl } from './checkpoints/sinks/s3-storage.js'
+export { getBucketUrl } from './checkpoints/sinks/s3-client.js'
 export { replaceFileAtomically } from './replace-file.js'

@@ -81,6 +81,8 @@ withRequiredPrograms(['minio'], 'a sink with Object Lock', () => {
     await world.restart({}, async () => {
       expect(await run('restore', 'backup', '--move-to', 'old')).toMatchObject({ code: 0 })
       await send('PUT', '/audit/rooms/latest.txt', oldNote)
+      const files = (await (await send('GET', '/audit')).text()).match(/rooms\/checkpoint-\d+\.txt/g)!
+      await Promise.all(files.map((file) => send('DELETE', `/audit/${file}`)))
       expect((await run('doctor')).stdout).toMatch(/^fix +sink .*restored backup/m)
     })
 
@@ -88,14 +90,44 @@ withRequiredPrograms(['minio'], 'a sink with Object Lock', () => {
     await world.api('post', '/v1/audit/restores').send({ reason: 'Disk failure' }).expect(201)
     await world.restart()
     await signCheckpoint()
-    const versions = (await (await send('GET', '/audit?versions')).text()).match(/checkpoint-[\d.]+txt/g)!
+    const listing = await (await send('GET', '/audit?versions')).text()
+    const versions = listing.replaceAll(/<DeleteMarker>.*?<\/DeleteMarker>/g, '').match(/checkpoint-[\d.]+txt/g)!
     expect(versions).toEqual([...new Set(versions)])
     expect(versions).toContainEqual(expect.stringMatching(/\.1\.txt$/))
-    expect((await send('GET', `/audit/rooms/${versions[0]}`)).headers.get('x-amz-object-lock-mode')).toBe('COMPLIANCE')
+    expect(
+      (await send('GET', `/audit/rooms/${versions.find((file) => file.endsWith('.1.txt'))}`)).headers.get('x-amz-object-lock-mode'),
+    ).toBe('COMPLIANCE')
 
     await world.restart({ AUDIT_S3_SECRET_ACCESS_KEY: 'wrong' })
     await createRoom('after')
     await expect.poll(async () => (await world.api('get', '/v1/status')).text).toContain('Check AUDIT_S3_SECRET_ACCESS_KEY')
+  })
+
+  it('reads the first version of a checkpoint that was overwritten', async () => {
+    const { s3, send } = await startMinio()
+    const sink = openCheckpointSink('s3://audit', s3)
+    await sink.put(6, 'ledger\nold\n')
+    await sink.put(27, 'ledger\nnewest\n')
+
+    for (const content of ['', 'ledger\nold\n']) {
+      await send('PUT', '/audit/checkpoint-27.txt', content)
+      await send('PUT', '/audit/latest.txt', content)
+      expect(await openCheckpointSink('s3://audit', s3).latest(true)).toBe('ledger\nnewest\n')
+    }
+  })
+
+  it('reports a bucket without a lock or a default retention period, and stores nothing to test write access', async () => {
+    const { s3, send } = await startMinio()
+    await send('PUT', '/unlocked')
+    await send('PUT', '/no-default', undefined, { 'x-amz-bucket-object-lock-enabled': 'true' })
+
+    const results = await Promise.all(
+      ['audit', 'unlocked', 'no-default'].map((bucket) => openCheckpointSink(`s3://${bucket}`, s3).inspect()),
+    )
+
+    const missingLock = [expect.stringContaining('Turn on Object Lock')]
+    expect(results).toEqual([[], missingLock, missingLock])
+    expect(await (await send('GET', '/audit?versions')).text()).not.toContain('<Key>')
   })
 
   it('finds the newest checkpoint on a later page of the listing, under a prefix with special characters', async () => {

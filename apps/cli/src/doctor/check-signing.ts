@@ -2,6 +2,7 @@ import { createPublicKey } from 'node:crypto'
 import {
   verifyCheckpoint,
   acknowledgeRestoreHint,
+  assertSinkRestoreRecorded,
   CheckpointRefusedError,
   inspectAuditLog,
   wasCheckpointLostInRestore,
@@ -19,7 +20,7 @@ import {
 import { merkleTreeStreams } from '#ledger'
 import type { EventLog } from '#store'
 import { checkSinkDirectory, type Settings } from '#platform/settings'
-import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
@@ -35,7 +36,7 @@ export const checkSigning = async (settings: SigningSettings, store: EventLog): 
  */
 export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
   const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, audit.s3, ledgerOrigin, store)
-  const findings = sink ? [sink.finding] : []
+  const findings = sink ? await addSinkInspection(sink.finding, audit) : []
   const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
   if (problem !== undefined) {
     return [
@@ -50,7 +51,8 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
 }
 
 /** Checks the sink of a ledger that does not exist yet. */
-export const checkSinkOfNewLedger = async ({ audit: { checkpointSink, s3 } }: SigningSettings): Promise<readonly DoctorFinding[]> => {
+export const checkSinkOfNewLedger = async ({ audit }: SigningSettings): Promise<readonly DoctorFinding[]> => {
+  const { checkpointSink, s3 } = audit
   if (checkpointSink === undefined) {
     return []
   }
@@ -62,11 +64,25 @@ export const checkSinkOfNewLedger = async ({ audit: { checkpointSink, s3 } }: Si
       (note) => (note === undefined ? undefined : usedSinkProblem),
       (error: Error) => error.message,
     ))
-  return [
+  const finding =
     problem === undefined
       ? createOkFinding('sink', `${sink.name} has no checkpoint yet`)
-      : createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${problem}`),
-  ]
+      : createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${problem}`)
+  return addSinkInspection(finding, audit)
+}
+
+/** If the sink's content is in order, also checks that the sink accepts new checkpoints and protects the stored ones. */
+const addSinkInspection = async (finding: DoctorFinding, { checkpointSink, s3 }: Settings['audit']): Promise<readonly DoctorFinding[]> => {
+  if (finding.verdict !== 'ok') {
+    return [finding]
+  }
+  const sink = openCheckpointSink(checkpointSink!, s3)
+  try {
+    const weaknesses = (await sink.inspect?.()) ?? []
+    return [finding, ...weaknesses.map((weakness) => createNoteFinding('sink', `${sink.name} ${weakness}`))]
+  } catch (error) {
+    return [createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${(error as Error).message}`)]
+  }
 }
 
 const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {
@@ -107,13 +123,15 @@ const checkSink = async (
   }
   const sink = openCheckpointSink(location, s3)
   try {
-    const note = await sink.latest((await readLastCheckpoint(store)) !== undefined)
+    const note = await sink.latest((await readLastCheckpoint(store)) !== undefined, { origin })
     if (note === undefined) {
       return { finding: createOkFinding('sink', `${sink.name} has no checkpoint yet`) }
     }
     const checkpoint = parseSinkCheckpoint(sink, note, origin)
     const description = `${sink.name} has a checkpoint that covers ${checkpoint.size} events`
-    if (wasCheckpointLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
+    const restore = (await readRestores(store)).at(-1)
+    assertSinkRestoreRecorded(sink, restore)
+    if (wasCheckpointLostInRestore(checkpoint, restore)) {
       return {
         finding: createOkFinding('sink', `${description}. That checkpoint was lost in a restore, and the loss has been acknowledged`),
       }

@@ -25,9 +25,9 @@ export const toSigningError = (error: unknown): ApiErrorResult => {
   return { refused: 'no-checkpoint', kind, reason, remedy }
 }
 
-/** Returns true if no checkpoint can be signed because the log conflicts with an earlier checkpoint. */
+/** Returns true if no checkpoint can be signed because the log conflicts with an earlier checkpoint, or the sink is unreadable. */
 export const isLedgerInconsistent = (result: ApiErrorResult): boolean =>
-  result.refused === 'no-checkpoint' && result.kind === 'inconsistent'
+  result.refused === 'no-checkpoint' && (result.kind === 'inconsistent' || result.kind === 'sink-away')
 
 /** Finds or signs the checkpoint that a proof, export, or report is based on. */
 @Injectable()

@@ -17,12 +17,13 @@ import {
   selectTreeHeadsToVerify,
   toSigningRefusal,
   UnacknowledgedLossError,
+  waitForMerkleTreeOrThrow,
   type SignedTreeHead,
   type SigningRefusal,
 } from './continuity.js'
 import { ContinuityGuard } from './continuity-guard.js'
 import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
-import { createCheckpointPublisher, readSinkState } from './sink-publisher.js'
+import { assertSinkRestoreRecorded, createCheckpointPublisher, readSinkState } from './sink-publisher.js'
 
 export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog
@@ -106,8 +107,16 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     if (last && last.size >= (largest?.size ?? 0) && !wasCheckpointLostInRestore(last, restore)) {
       largest = last
     }
-    const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': await publisher?.readLatest(keys, last) }
+    const sinkCheckpoint = await publisher?.readLatest(keys, last).catch(async (error: unknown) => {
+      // A CSV export continues without a checkpoint, and would be incomplete if the tree were behind.
+      await waitForMerkleTreeOrThrow(auditLog)
+      throw error
+    })
+    const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': sinkCheckpoint }
     const loss = await guard.checkContinuity(selectTreeHeadsToVerify(earlierCheckpoints, restore))
+    if (options.sink) {
+      assertSinkRestoreRecorded(options.sink, restore)
+    }
     const { size } = auditLog.status()
     const coversRestore = last?.restore === restore?.number
     if (loss) {

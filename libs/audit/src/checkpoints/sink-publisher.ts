@@ -18,10 +18,27 @@ const maxBackfill = 500
 export const parseSinkCheckpoint = (sink: CheckpointSink, note: string, origin: string): SignedTreeHead => {
   const checkpoint = parseUnverifiedCheckpoint(note)
   if (checkpoint?.origin !== origin) {
-    const content = checkpoint ? `a checkpoint from another ledger, ${checkpoint.origin}` : 'a latest.txt that is not a checkpoint'
+    const content = checkpoint
+      ? `a checkpoint from another ledger, ${checkpoint.origin}`
+      : 'a newest file or latest.txt that is not a checkpoint'
     throw new CheckpointRefusedError('inconsistent', `the sink ${sink.name} contains ${content}`)
   }
   return { size: checkpoint.size, root: checkpoint.root, note }
+}
+
+/**
+ * A file with a higher restore number takes precedence over all others, so an old checkpoint under such a name would hide a rollback.
+ * @param restore The log's latest restore record.
+ * @throws UnacknowledgedLossError if the sink's newest file belongs to a restore that the log does not record.
+ */
+export const assertSinkRestoreRecorded = (sink: CheckpointSink, restore: RestoreRecord | undefined): void => {
+  const number = sink.getListedRestoreNumber?.() ?? 0
+  if (number > (restore?.number ?? 0)) {
+    throw new UnacknowledgedLossError(
+      `the sink ${sink.name} has a checkpoint from after restore ${number}, which the log does not record; the store is a restored backup, or the sink has been altered`,
+      [],
+    )
+  }
 }
 
 /** The state of external checkpoint storage (the sink), which is needed to record a restore. */
@@ -41,7 +58,7 @@ export const readSinkState = async (
   { mustExist, knownRestore }: { readonly mustExist: boolean; readonly knownRestore: number },
 ): Promise<SinkState | undefined> => {
   try {
-    const note = await sink.latest(mustExist)
+    const note = await sink.latest(mustExist, { origin })
     if (note === undefined) {
       return undefined
     }
@@ -64,6 +81,7 @@ export const createCheckpointPublisher = (
   logger: Logger,
 ) => {
   let hasResponded = false
+  let mayUseCache = false
   let isReadable = false
   let latest: SignedTreeHead | undefined
   let failure: string | undefined
@@ -115,7 +133,8 @@ export const createCheckpointPublisher = (
      */
     readLatest: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<SignedTreeHead | undefined> => {
       try {
-        const note = await sink.latest(last !== undefined)
+        const note = await sink.latest(last !== undefined, { origin, mayUseCache })
+        mayUseCache = true
         latest = note === undefined ? undefined : verifySinkNote(note, verifiers)
         hasResponded = true
         isReadable = true
@@ -146,6 +165,9 @@ export const createCheckpointPublisher = (
             }
             recordFailure(error)
           }
+        }
+        if (isReadable) {
+          await sink.refreshCopy?.()
         }
         // If nothing had to be written, only a successful read shows that the sink works.
         if (isReadable || unpublished.length > 0) {

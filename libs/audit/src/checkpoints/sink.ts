@@ -1,7 +1,8 @@
 import { createDirectoryStorage } from './sinks/directory-storage.js'
 import { createHttpsSink } from './sinks/https-sink.js'
 import { createListingSink } from './sinks/listing-sink.js'
-import { createS3Storage, type S3Settings } from './sinks/s3-storage.js'
+import type { S3Settings } from './sinks/s3-client.js'
+import { createS3Storage } from './sinks/s3-storage.js'
 import type { CheckpointSink } from './sinks/sink-files.js'
 
 export type { CheckpointSink }

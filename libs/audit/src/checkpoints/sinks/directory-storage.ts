@@ -39,7 +39,10 @@ export const createDirectoryStorage = (path: string): SinkStorage => {
   }
   return {
     name: directory,
+    hasAtomicWrites: false,
+    keepsVersions: () => false,
     read,
+    readOriginal: read,
     replace,
     // Without this check, an unmounted disk would look like an empty sink.
     assertExists: async () => {

@@ -1,14 +1,22 @@
 import { parseUnverifiedCheckpoint } from '../../notes/checkpoint.js'
+import { CheckpointRefusedError } from '../continuity.js'
 import { getFileName, latestFileName, SinkConflictError, type CheckpointSink } from './sink-files.js'
 
 /** A directory or a bucket. Each method throws an error that is safe to show if the storage fails. */
 export interface SinkStorage {
   readonly name: string
+  /** If false, an interrupted write can leave a partial file. */
+  readonly hasAtomicWrites: boolean
+  readonly inspect?: CheckpointSink['inspect']
+  /** Returns true if replacing a file is known to keep its old version. */
+  keepsVersions(): boolean
   /** Only for storage that looks empty when it is missing. */
   assertExists?(): Promise<void>
   list(): AsyncIterable<string>
   /** Returns undefined if the file does not exist. */
   read(file: string): Promise<string | undefined>
+  /** Reads the oldest version of a file. Object Lock protects that version, but allows a later one or a delete marker to hide it. */
+  readOriginal(file: string): Promise<string | undefined>
   /** Returns false if the file already exists. */
   create(file: string, content: string): Promise<boolean>
   replace(file: string, content: string): Promise<void>
@@ -22,38 +30,71 @@ interface CheckpointFile {
 /** A full disk can leave a run of empty files, so each listing keeps several candidates. */
 const candidatesPerListing = 100
 
+/** How often `latest.txt` is replaced if each replacement leaves a version behind, which Object Lock keeps for years. */
+const versionedCopyIntervalMs = 3_600_000
+
 const compareNewestFirst = (a: CheckpointFile, b: CheckpointFile): number => b.restore - a.restore || b.size - a.size
 
 /** Creates a sink that finds its newest checkpoint by the names of its files. */
 export const createListingSink = (storage: SinkStorage): CheckpointSink => {
-  /**
-   * The newest checkpoint, as long as `latest.txt` is known to follow it. A listing grows by one file per checkpoint, so it is repeated only
-   * if `latest.txt` cannot be replaced or moves backward.
-   */
-  let confirmedNote: string | undefined
+  /** The newest known checkpoint, and the last known content of `latest.txt`. */
+  let cache: { readonly note: string | undefined; readonly copy: string | undefined } | undefined
+  let listedRestore = 0
+  let copyDueAt = 0
+
+  const replaceCopyIfDue = async (note: string): Promise<void> => {
+    if (performance.now() < copyDueAt) {
+      return
+    }
+    try {
+      await storage.replace(latestFileName, note)
+      cache = { note, copy: note }
+      copyDueAt = storage.keepsVersions() ? performance.now() + versionedCopyIntervalMs : 0
+    } catch {
+      // The storage may be write-once, and nothing depends on the copy.
+    }
+  }
+
   return {
     name: storage.name,
-    latest: async (mustExist) => {
+    inspect: storage.inspect,
+    latest: async (mustExist, { origin, mayUseCache = false } = {}) => {
       if (mustExist) {
         await storage.assertExists?.()
       }
       const copy = await storage.read(latestFileName)
-      const isCurrent = confirmedNote !== undefined && (copy === confirmedNote || getSize(copy) > getSize(confirmedNote))
-      const note = isCurrent ? copy : await findNewestNote(storage, copy)
-      confirmedNote = note === copy ? note : undefined
-      return note
+      if (mayUseCache && cache && copy === cache.copy) {
+        return cache.note
+      }
+      if (mayUseCache && cache && getSize(copy) > getSize(cache.copy)) {
+        // Another instance has moved the copy forward.
+        cache = { note: getSize(copy) >= getSize(cache.note) ? copy : cache.note, copy }
+        return cache.note
+      }
+      const newest = await readNewestFile(storage)
+      listedRestore = newest?.restore ?? 0
+      cache = { note: newest ? selectNote(newest, copy, origin) : copy, copy }
+      return cache.note
     },
     lastRestoreNumber: async () => (await listNewestFiles(storage))[0]?.restore ?? 0,
-    put: async (size, note, restore) => {
+    getListedRestoreNumber: () => listedRestore,
+    put: async (size, note, restore = 0) => {
       const file = getFileName(size, restore)
-      if (!(await storage.create(file, note)) && (await storage.read(file)) !== note) {
+      const isStored = (await storage.create(file, note)) || (await storage.read(file)) === note
+      if (!isStored) {
         throw new SinkConflictError(storage.name, file)
       }
-      try {
-        await storage.replace(latestFileName, note)
-        confirmedNote = note
-      } catch {
-        confirmedNote = undefined
+      if (restore > listedRestore) {
+        // The copy may hold a checkpoint that the restore lost.
+        listedRestore = restore
+        copyDueAt = 0
+      }
+      cache = { note, copy: cache?.copy }
+      await replaceCopyIfDue(note)
+    },
+    refreshCopy: async () => {
+      if (storage.keepsVersions() && cache?.note !== undefined && cache.note !== cache.copy) {
+        await replaceCopyIfDue(cache.note)
       }
     },
   }
@@ -77,18 +118,37 @@ const listNewestFiles = async (storage: SinkStorage, olderThan?: CheckpointFile)
   return selectNewest()
 }
 
-/** @param copy The content of `latest.txt`. */
-const findNewestNote = async (storage: SinkStorage, copy: string | undefined): Promise<string | undefined> => {
+type StoredCheckpoint = CheckpointFile & { readonly note: string }
+
+/** @throws CheckpointRefusedError if the file was altered. Skipping it would hide a rollback to an earlier checkpoint. */
+const readNewestFile = async (storage: SinkStorage): Promise<StoredCheckpoint | undefined> => {
   for (let files = await listNewestFiles(storage); files.length > 0; files = await listNewestFiles(storage, files.at(-1))) {
     for (const { size, restore } of files) {
-      const note = await storage.read(getFileName(size, restore))
-      // A file without its final line break is left from an interrupted write.
-      if (note?.endsWith('\n')) {
-        // The caller must see a copy from another ledger, and a copy whose own file was removed. Sizes are not comparable across a restore.
-        const hasOtherOrigin = !note.startsWith(/^.*\n?/.exec(copy ?? '')![0])
-        return hasOtherOrigin || (restore === 0 && getSize(copy) >= size) ? copy : note
+      const file = getFileName(size, restore)
+      const note = (await storage.readOriginal(file)) ?? ''
+      const isComplete = note.endsWith('\n')
+      if (!isComplete && !storage.hasAtomicWrites) {
+        continue
       }
+      const checkpoint = parseUnverifiedCheckpoint(note)
+      if (!isComplete || (checkpoint && checkpoint.size !== size)) {
+        throw new CheckpointRefusedError(
+          'inconsistent',
+          `the sink ${storage.name} contains a ${file} that is not a checkpoint of ${size} events`,
+        )
+      }
+      return { size, restore, note }
     }
   }
-  return copy
+  return undefined
+}
+
+/** Chooses between the newest file and `copy`, the content of `latest.txt`. */
+const selectNote = ({ size, restore, note }: StoredCheckpoint, copy = '', origin?: string): string => {
+  if (origin !== undefined && !note.startsWith(`${origin}\n`)) {
+    return note
+  }
+  // The caller must see a copy from another ledger, and a copy whose own file was removed. Sizes are not comparable across a restore.
+  const hasOtherOrigin = !note.startsWith(/^.*\n?/.exec(copy)![0])
+  return hasOtherOrigin || (restore === 0 && getSize(copy) >= size) ? copy : note
 }

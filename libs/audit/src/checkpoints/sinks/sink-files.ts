@@ -1,3 +1,10 @@
+export interface LatestOptions {
+  /** The ledger's origin. If the newest file or `latest.txt` has another one, that note is returned, so that the caller rejects it. */
+  readonly origin?: string
+  /** Skips the listing, which grows by one file per checkpoint. The result may then lack the newest checkpoints of other instances. */
+  readonly mayUseCache?: boolean
+}
+
 /** Stores checkpoints outside the event store, so that restoring or tampering with the store does not affect them. */
 export interface CheckpointSink {
   /** Identifies the sink in messages. It contains no secrets. */
@@ -7,7 +14,7 @@ export interface CheckpointSink {
    * @param mustExist True if the sink has been used before. A missing sink is then an error.
    * @throws Error if the sink cannot be read.
    */
-  latest(mustExist: boolean): Promise<string | undefined>
+  latest(mustExist: boolean, options?: LatestOptions): Promise<string | undefined>
   /**
    * Stores a signed checkpoint. A stored checkpoint is never replaced, so the sink may be write-once.
    * @param restore The number of the latest acknowledged restore. It is included in the file name to avoid overwriting a checkpoint of the
@@ -22,6 +29,16 @@ export interface CheckpointSink {
    * @throws Error if the sink cannot be read.
    */
   lastRestoreNumber(latest: { readonly size: number; readonly note: string }, knownRestore: number): Promise<number>
+  /** Returns the restore number in the name of the newest file that `latest` has listed. */
+  getListedRestoreNumber?(): number
+  /** Makes up for an update of `latest.txt` that `put` postponed, once it is due. It never throws. */
+  refreshCopy?(): Promise<void>
+  /**
+   * Tests write access without storing anything.
+   * @returns The ways in which checkpoints could be removed unnoticed. Each continues a sentence that begins with the sink's name.
+   * @throws Error if the sink cannot be written to.
+   */
+  inspect?(): Promise<readonly string[]>
 }
 
 /** A copy of the newest checkpoint. In a write-once sink, it keeps the first checkpoint. */

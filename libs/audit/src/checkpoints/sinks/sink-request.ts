@@ -6,6 +6,7 @@ const maxNoteBytes = 64 * 1024
 export interface SinkResponse {
   readonly ok: boolean
   readonly status: number
+  readonly headers: Headers
   readonly body: string
 }
 
@@ -17,7 +18,7 @@ export const sendSinkRequest = async (sinkName: string, url: string, init: Reque
   const response = await fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) }).catch((error: unknown) => {
     throw new Error(`${sinkName} did not respond (${describeFetchError(error)})`, { cause: error })
   })
-  const { ok, status } = response
+  const { ok, status, headers } = response
   let body = Buffer.alloc(0)
   for await (const chunk of response.body ?? []) {
     body = Buffer.concat([body, chunk])
@@ -31,7 +32,7 @@ export const sendSinkRequest = async (sinkName: string, url: string, init: Reque
   if (ok && init.method === 'GET' && isWebPage(body.toString())) {
     throw new Error(`${sinkName} returned a web page instead of a file. Check for a gateway that asks for a sign-in`)
   }
-  return { ok, status, body: body.toString() }
+  return { ok, status, headers, body: body.toString() }
 }
 
 export const isWebPage = (body: string): boolean => /^\s*<(!doctype html|html|head|body)/i.test(body)

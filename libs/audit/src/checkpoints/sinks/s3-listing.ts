@@ -1,0 +1,64 @@
+import { isDeepStrictEqual } from 'node:util'
+import { readElements, readText, type S3Client } from './s3-client.js'
+import type { SinkResponse } from './sink-request.js'
+
+type Query = Readonly<Record<string, string>>
+
+export interface ListedObject {
+  readonly file: string
+  /** Set if a later version or a delete marker hides this version. */
+  readonly hiddenVersionId: string | undefined
+}
+
+/** The statuses with which a store rejects a kind of listing that it lacks, or that the access key may not use. */
+const unsupportedStatuses = [400, 403, 404, 405, 501]
+
+const isListing = ({ ok, body }: SinkResponse): boolean => ok && /<List(Bucket|Versions)Result/.test(body)
+
+/** Follows the dialect of the response, because a store may ignore the parameters that it does not know. */
+const getNextPageQuery = (page: string): Query => {
+  if (page.includes('<ListVersionsResult')) {
+    const versionMarker = readText(page, 'NextVersionIdMarker')
+    return { versions: '', 'key-marker': readText(page, 'NextKeyMarker'), ...(versionMarker && { 'version-id-marker': versionMarker }) }
+  }
+  const token = readText(page, 'NextContinuationToken')
+  return token ? { 'list-type': '2', 'continuation-token': token } : { marker: readText(page, 'NextMarker') || readText(page, 'Key') }
+}
+
+/**
+ * Lists the files whose names begin with `namePrefix`. If the store and the access key allow it, this includes every version of a file,
+ * newest first.
+ */
+export async function* listObjects(client: S3Client, namePrefix: string): AsyncGenerator<ListedObject> {
+  const requestPage = (query: Query): Promise<SinkResponse> =>
+    client.send('GET', { query: { ...query, delimiter: '/', prefix: client.prefix + namePrefix } })
+  let response = await requestPage({ versions: '' })
+  const fallbacks: readonly Query[] = [{ 'list-type': '2' }, {}]
+  for (const query of fallbacks) {
+    if (unsupportedStatuses.includes(response.status)) {
+      response = await requestPage(query)
+    }
+  }
+  let previousQuery: Query | undefined
+  while (isListing(response)) {
+    const page = response.body
+    for (const entry of [...readElements(page, 'Version'), ...readElements(page, 'Contents')]) {
+      const isHidden = readText(entry, 'IsLatest') === 'false'
+      // An object from before versioning was turned on has the version ID `null`.
+      yield {
+        file: readText(entry, 'Key').split('/').at(-1)!,
+        hiddenVersionId: isHidden ? readText(entry, 'VersionId') || 'null' : undefined,
+      }
+    }
+    if (readText(page, 'IsTruncated') !== 'true') {
+      return
+    }
+    const query = getNextPageQuery(page)
+    if (isDeepStrictEqual(query, previousQuery)) {
+      break
+    }
+    previousQuery = query
+    response = await requestPage(query)
+  }
+  throw client.toError(response, 'a request to list the checkpoints')
+}
