@@ -1,4 +1,9 @@
-import { afterAll, beforeAll, describe, it } from 'vitest'
+import { randomUUID } from 'node:crypto'
+import { readFile, symlink, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createEventIdReader, verifyDocumentedConsumer } from '../../support/consumer.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -18,4 +23,26 @@ describe('the guide to subscribing to EventStoreDB', () => {
       readHandledIds: createEventIdReader('store.db'),
       keepsCopies: true,
     }))
+})
+
+it('removes an erased name from the copy of a ledger with a prefix', async () => {
+  const prefix = { EVENT_STORE_PREFIX: `p${randomUUID().slice(0, 8)}` }
+  const world = await createWorld(prefix, {}, 'eventstoredb')
+  onTestFinished(() => world.close())
+  const cwd = world.directory
+  await symlink(resolve('node_modules'), join(cwd, 'node_modules'), 'junction')
+  await writeFile(join(cwd, 'follow-store.mjs'), await readCodeBlock('docs/how-to/subscribe-to-eventstoredb.md', 'follow-store.mjs:'))
+  const program = startExternalProgram(process.execPath, ['follow-store.mjs'], {
+    cwd,
+    env: { ...prefix, EVENT_STORE_URL: world.store.url },
+  })
+  onTestFinished(() => program.kill())
+  const start = Date.now() - 60_000
+  await sendCallbacks(world, buildCreateCallback('live_annabelle', 'annabelle', start), buildDestroyCallback('live_annabelle', start + 1))
+
+  await world.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(202)
+
+  const readCopy = () => readFile(join(cwd, 'store.db'), 'latin1')
+  await expect.poll(readCopy, { timeout: 20_000 }).toContain('erased:1')
+  await expect.poll(readCopy, { timeout: 20_000 }).not.toContain('annabelle')
 })

@@ -4,7 +4,7 @@ import { UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite
 import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
-import { detectMisplacedLedger, openStore } from '#ledger/open'
+import { detectMisplacedLedger, detectWrongPrefix, openStore } from '#ledger/open'
 import { readLedgerFile } from '../stores.js'
 import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
@@ -46,7 +46,9 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       const head = await store.head()
       const identity = await readLedgerIdentity(store)
       const isNewOnServer = !identity && eventStore.kind === 'eventstoredb'
-      const problem = isNewOnServer ? await detectMisplacedLedger(settings) : identity && findVendorAppMismatch(identity, settings)
+      const problem = isNewOnServer
+        ? await detectMisplacedLedger(settings)
+        : ((await detectWrongPrefix(settings, store)) ?? (identity && findVendorAppMismatch(identity, settings)))
       return [
         createOkFinding(
           'store',

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { getStagedRestorePath, isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
-import { readLastUsedPrefix } from './last-used-prefix.js'
+import { describeLastUsedPrefix, readLastUsedPrefix } from './last-used-prefix.js'
 
 type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
@@ -50,13 +50,10 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
   )
 }
 
-const describeChangedPrefix = (dataDir: string, lastPrefix: string): SettingProblem => {
-  const remedy = lastPrefix === '' ? 'without a prefix: unset it' : `with the prefix ${lastPrefix}: set it to ${lastPrefix}`
-  return {
-    variable: 'EVENT_STORE_PREFIX',
-    message: `selects no ledger yet, but ${resolve(dataDir)} belongs to a ledger ${remedy}, or copy that ledger with room-ledger migrate. To start a new ledger, use a different DATA_DIR`,
-  }
-}
+const describeChangedPrefix = (dataDir: string, lastPrefix: string): SettingProblem => ({
+  variable: 'EVENT_STORE_PREFIX',
+  message: `selects no ledger yet, but ${resolve(dataDir)} belongs to a ledger ${describeLastUsedPrefix(lastPrefix)}, or copy that ledger with room-ledger migrate. To start a new ledger, use a different DATA_DIR`,
+})
 
 const toSettingProblem = (eventStore: Settings['eventStore'], message: string): SettingProblem => ({
   variable: 'EVENT_STORE_URL',

@@ -1,4 +1,5 @@
 /** Opens the event store that the settings select. This is the only place that chooses between SQLite and EventStoreDB. */
+export { detectWrongPrefix } from './changed-prefix.js'
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { retryDuringOutage } from './retry-during-outage.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'

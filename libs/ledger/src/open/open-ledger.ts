@@ -4,6 +4,7 @@ import { loadCursorCipher, StoreUnavailableError, UnreadableLedgerError } from '
 import { UnusableStoreFileError } from '#store/sqlite'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
 import { SettingsError, describeEventStore, findVendorAppMismatch, type Settings } from '#platform/settings'
+import { detectWrongPrefix } from './changed-prefix.js'
 import { detectMisplacedLedger } from './find-other-ledger.js'
 import { isInvalidStoreUrl } from './invalid-store-url.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
@@ -39,7 +40,9 @@ export const openLedger = async (
       logger.info(`Starting a new ledger at ${describeEventStore(eventStore)}`)
     }
     const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
-    const problem = findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
+    const problem =
+      (await detectWrongPrefix(settings, opened.store)) ??
+      findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
     if (problem) {
       throw new SettingsError([problem])
     }
