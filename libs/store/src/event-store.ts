@@ -139,6 +139,18 @@ export interface StreamRestrictions {
   readonly listConfiguredStreams: (prefixes: readonly string[]) => Promise<readonly string[]>
 }
 
+/** Tracks whether the server was restored from an older backup while the store was open. */
+export interface LogReplacements {
+  /** The number of replacements detected so far. Each one invalidates all caches. */
+  readonly count: number
+  /**
+   * Updates `count`, with one small read if the log has not changed.
+   *
+   * @throws StoreUnavailableError
+   */
+  check(): Promise<void>
+}
+
 /** The capability of a server that other instances write to as well. See `isSharedStore`. */
 export interface SharedAccess {
   /**
@@ -149,6 +161,8 @@ export interface SharedAccess {
    * @throws StoreUnavailableError
    */
   readonly syncRewrites: () => Promise<bigint>
+
+  readonly logReplacements: LogReplacements
 
   /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */
   readonly wakeFollowers: () => void

@@ -30,6 +30,7 @@ export {
   canHideEvents,
   isSharedStore,
   LogReplacedError,
+  type LogReplacements,
   StoreUnavailableError,
   StreamAccessDeniedError,
   StreamDeleted,

@@ -14,6 +14,7 @@ import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
 import { readLastScavenge } from './scavenges.js'
 import { createLogFollower } from './log-follower.js'
+import { LogReplacementDetector } from './log-replacement.js'
 
 /** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
 const maxAppendsInFlight = 10_000
@@ -47,7 +48,9 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head, nam
   const { closing } = connection
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
-  const { follow, wake } = createLogFollower(connection, { ...reader, inspect: inspector.inspectStream })
+  const invalidation = new CacheInvalidation()
+  const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation)
+  const { follow, wake } = createLogFollower(connection, reader, logReplacements)
   const appendsInFlight = new Set<Promise<unknown>>()
   let lastWriteAt = -Infinity
   let knownHead = head
@@ -70,7 +73,8 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head, nam
 
   return {
     engine: 'eventstoredb',
-    invalidation: new CacheInvalidation(),
+    invalidation,
+    logReplacements,
     alwaysDeduplicates: false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)

@@ -5,11 +5,10 @@ import {
   LogReplacedError,
   pauseFor,
   StoreUnavailableError,
-  StreamAccessDeniedError,
   type FollowOptions,
   type LogBatch,
   type RecordedEvent,
-  type StreamInspection,
+  type LogReplacements,
 } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
@@ -27,6 +26,8 @@ const pollInterval = { initialMs: 100, maxMs: 400 }
  * cheaper than many small ones.
  */
 const busyPollEventCount = 20
+/** A busy log is polled indefinitely, so the check at the start of each subscription is not enough. */
+const pollsPerReplacementCheck = 10
 /** The subscription is restarted if it is silent for this long, because the connection may be dead. */
 const idleTimeoutMs = 30_000
 /** How long a subscriber waits before reading again after a read has exhausted its retries. */
@@ -40,7 +41,8 @@ const retryDelayMs = 1_000
  */
 export const createLogFollower = (
   connection: EsdbConnection,
-  reader: Pick<EsdbReader, 'log' | 'head' | 'stream'> & { readonly inspect: (stream: string) => Promise<StreamInspection> },
+  reader: Pick<EsdbReader, 'log' | 'head'>,
+  logReplacements: LogReplacements,
   subscribe = subscribeToLogGrowth,
   pause = pauseFor,
 ) => {
@@ -54,43 +56,6 @@ export const createLogFollower = (
   let canAllFollowersWait = true
   /** True if the log will be read again soon, even without a notification from the server. */
   let isPolling = false
-  /** The event that was read most recently. If this event disappears, the server was restored from an older backup. */
-  let lastReadEvent: RecordedEvent | undefined
-  let logReplacementCount = 0
-
-  const isReadable = async ({ stream, revision, id, position }: RecordedEvent): Promise<boolean> => {
-    try {
-      const [stored] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
-      return stored?.id === id && stored.position === position
-    } catch (error) {
-      if (!(error instanceof StreamAccessDeniedError)) {
-        throw error
-      }
-      return false
-    }
-  }
-
-  /** Returns true if the event is unreadable because its stream was deleted, was truncated, or has a retention limit or an ACL. */
-  const isHidden = async ({ stream, revision, position }: RecordedEvent): Promise<boolean> => {
-    const { restriction, firstRevision } = await reader.inspect(stream)
-    return restriction !== undefined && (firstRevision < 0 || firstRevision > revision) && (await reader.head()) >= position
-  }
-
-  /** Checks whether the server was restored from an older backup while it was unavailable. */
-  const detectLogReplacement = async (): Promise<void> => {
-    if (!lastReadEvent) {
-      return
-    }
-    const event = lastReadEvent
-    // Read the event a second time, in case a restriction on its stream was lifted between the first read and the `isHidden` check.
-    if ((await isReadable(event)) || (await isHidden(event)) || (await isReadable(event))) {
-      return
-    }
-    lastReadEvent = undefined
-    livePosition = undefined
-    logReplacementCount += 1
-    sharedReads.clear()
-  }
 
   const readBatchAfter = async (after: bigint): Promise<LogBatch> => {
     const changes = { deleted: new Set<string>(), reconfigured: new Set<string>() }
@@ -105,7 +70,6 @@ export const createLogFollower = (
       events = await readUpTo(head)
     }
     eventsSinceLastPoll += events.length
-    lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
     // A partial batch counts as caught up only while the log is being polled. Without polling, the next read may not happen for a long
     // time, and the subscriber's position would stay behind any filtered-out events until then.
@@ -131,7 +95,7 @@ export const createLogFollower = (
           if (isSubscribed) {
             break
           }
-          await detectLogReplacement()
+          await logReplacements.check()
           isSubscribed = true
           // The subscription misses events that were appended before it started, so trigger a read to pick them up.
           growth.notify()
@@ -145,7 +109,13 @@ export const createLogFollower = (
 
       isPolling = true
       const pollBackoff = new Backoff(pollInterval)
+      let pollCount = 0
       do {
+        pollCount += 1
+        if (pollCount % pollsPerReplacementCheck === 0) {
+          // If the server is unavailable, polling ends, and the next subscription repeats the check.
+          await logReplacements.check().catch(() => undefined)
+        }
         if (eventsSinceLastPoll < busyPollEventCount || !canAllFollowersWait) {
           pollBackoff.reset()
         }
@@ -166,11 +136,11 @@ export const createLogFollower = (
       allPrefixes.add(prefix).add(toMetadataStream(prefix))
     }
     sharedReads.clear()
-    const replacementCountAtStart = logReplacementCount
+    const replacementCountAtStart = logReplacements.count
     const isMatch = (stream: string): boolean => prefixes.some((prefix) => stream.startsWith(prefix))
     const read = async (position: bigint): Promise<LogBatch> => {
       while (!signal.aborted) {
-        if (logReplacementCount !== replacementCountAtStart) {
+        if (logReplacements.count !== replacementCountAtStart) {
           throw new LogReplacedError()
         }
         try {

@@ -9,7 +9,8 @@ import { isHostUnresolved, isServerStarting } from './client-errors.js'
 import { withStreamPrefix } from './prefixed-store.js'
 import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
-import { createRewritableStore, overlayStream } from './rewriting/rewritable-store.js'
+import { overlayStream } from './rewriting/overlay-loader.js'
+import { createRewritableStore } from './rewriting/rewritable-store.js'
 import { withCompleteStateStreams } from './state-streams.js'
 
 export interface EsdbEventStoreOptions {

@@ -42,6 +42,12 @@ interface ResumableRead {
 export const createEsdbReader = (connection: EsdbConnection, retryForMs: number) => {
   const { closing } = connection
   const deletedStreams = new Set<string>()
+  let newestRead: RecordedEvent | undefined
+  const trackNewest = (event: RecordedEvent | undefined): void => {
+    if (event && event.position > (newestRead?.position ?? -1n)) {
+      newestRead = event
+    }
+  }
 
   async function* readWithResume({
     stream,
@@ -62,6 +68,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
           }
           if (event && isNew(event)) {
             retryPolicy.recordProgress()
+            trackNewest(event)
             yield event
           }
         }
@@ -153,6 +160,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
       return undefined
     }
     const [last] = await readLogRange(connection, { retryForMs, idleTimeoutMs }, { direction: 'backwards', limit: 1, prefixes })
+    trackNewest(last)
     return last
   }
   const head = async (): Promise<bigint> => (await scanForLastEvent())?.position ?? -1n
@@ -168,7 +176,19 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     return event === 'unknown' ? scanForLastEvent(prefixes) : event
   }
 
-  return { stream: readStream, log: readLog, head, last, isDeleted: (name: string) => deletedStreams.has(name) }
+  return {
+    stream: readStream,
+    log: readLog,
+    head,
+    headEvent: () => scanForLastEvent(),
+    last,
+    /** Returns the event with the highest position that this reader has read. */
+    getNewestRead: () => newestRead,
+    forgetNewestRead: (): void => {
+      newestRead = undefined
+    },
+    isDeleted: (name: string) => deletedStreams.has(name),
+  }
 }
 export type EsdbReader = ReturnType<typeof createEsdbReader>
 

@@ -33,10 +33,6 @@ const followLog = async (canWait = false) => {
       const events = streams.map((stream, index) => ({ stream, position: BigInt(index) }) as RecordedEvent)
       yield* events.filter(({ stream, position }) => position > after && stream.startsWith('room-')).slice(0, limit)
     },
-    stream: async function* (stream: string) {
-      yield { stream, position: BigInt(streams.indexOf(stream)) }
-    },
-    inspect: async () => ({ restriction: undefined, firstRevision: 0 }),
   }
   const subscription = Object.assign(new PassThrough({ objectMode: true }), { cancel: async () => undefined })
   const pauses: number[] = []
@@ -45,6 +41,7 @@ const followLog = async (canWait = false) => {
   const { follow, wake } = createLogFollower(
     { client: {}, closing: closing.signal } as never,
     reader as never,
+    { count: 0, check: async () => undefined },
     () => subscription as never,
     pause,
   )

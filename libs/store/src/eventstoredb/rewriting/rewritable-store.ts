@@ -5,7 +5,6 @@ import {
   createNonRoomEvent,
   StoreUnavailableError,
   StreamAccessDeniedError,
-  UnreadableLedgerError,
   type EventStore,
   type ExpectedRevision,
   type FollowOptions,
@@ -14,15 +13,8 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '#store'
-import { createRewriteOverlay, isRewriteChunk, splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
-
-/** The server stream that stores the replacement events. It is hidden from readers of the log. */
-export const overlayStream = 'rewrittenEvents'
-
-const createLostRewritesError = (): UnreadableLedgerError =>
-  new UnreadableLedgerError(
-    `A scavenge removed events of the stream ${overlayStream}, which was limited, truncated, or deleted. Without them, erased data would be served again. Restore a backup of the server from before the scavenge`,
-  )
+import { OverlayLoader, overlayStream } from './overlay-loader.js'
+import { splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
 
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
@@ -47,38 +39,17 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
 export const createRewritableStore = async (store: EventStore, logger?: Logger) => {
-  const overlay = createRewriteOverlay((streams) => store.invalidation.invalidate(streams))
+  const loader = new OverlayLoader(store, logger)
   const mutex = new KeyedMutex()
-  let overlayRevision = -1
-  let overlayPosition = -1n
-  const hasRewrites = (): boolean => overlayRevision >= 0
-
-  const syncRewrites = (): Promise<bigint> =>
-    mutex.runExclusive('sync', async () => {
-      for await (const event of store.readStream(overlayStream, { from: overlayRevision + 1 })) {
-        if (event.revision > overlayRevision + 1) {
-          throw createLostRewritesError()
-        }
-        if (isRewriteChunk(event)) {
-          overlay.addChunk(event)
-        } else {
-          logger?.warn(
-            { stream: overlayStream, problem: 'foreign-events', revision: event.revision, position: String(event.position) },
-            `Stream ${overlayStream} contains an event that the ledger did not write. Skipping the event`,
-          )
-        }
-        overlayRevision = event.revision
-        overlayPosition = event.position
-      }
-      return overlayPosition
-    })
+  const hasRewrites = (): boolean => loader.overlay.revision >= 0
+  const syncRewrites = (): Promise<bigint> => loader.sync()
 
   async function* readStream(
     stream: string,
     { direction = 'forwards', from, limit = Infinity }: ReadStreamOptions,
   ): AsyncGenerator<RecordedEvent> {
     const isForward = direction === 'forwards'
-    const segments = overlay.getSegments(stream)
+    const segments = loader.overlay.getSegments(stream)
     let remaining = limit
     for (const segment of isForward ? segments : segments.toReversed()) {
       // Infinity means the end of the server stream.
@@ -95,7 +66,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
           break
         }
         remaining -= 1
-        yield overlay.apply(event)
+        yield loader.overlay.apply(event)
       }
     }
   }
@@ -109,13 +80,13 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
       let receivedCount = 0
       const options = {
         after: position,
-        prefixes: prefixes && overlay.toServerPrefixes(prefixes),
+        prefixes: prefixes && loader.overlay.toServerPrefixes(prefixes),
         limit: finiteOrUndefined(requestedCount),
       }
       for await (const serverEvent of store.readAll(options)) {
         receivedCount += 1
         position = serverEvent.position
-        const event = overlay.apply(serverEvent)
+        const event = loader.overlay.apply(serverEvent)
         if (matchesPrefixes(event.stream, prefixes)) {
           remaining -= 1
           yield event
@@ -134,7 +105,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
   }
 
   const append: EventStore['append'] = async (stream, events, expected) => {
-    const lastSegment = overlay.getSegments(stream).at(-1)!
+    const lastSegment = loader.overlay.getSegments(stream).at(-1)!
     const { first, shift } = lastSegment
     if (first === 0 && shift === 0) {
       return store.append(stream, events, expected)
@@ -167,20 +138,26 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
       if (replacements.length === 0) {
         return true
       }
+      await store.logReplacements?.check()
       for (const chunk of await splitRewriteIntoChunks(randomUUID(), replacements)) {
         const event = createNonRoomEvent('EventsRewritten', chunk, new Date().toISOString())
         let isWritten = false
         while (!isWritten) {
+          if (loader.needsReload) {
+            // The events were read before a restore, so their positions may belong to other events.
+            await syncRewrites()
+            return false
+          }
           const hasNewerEvents = await Promise.all((chunk.moved ?? []).map(({ from, end }) => hasRevision(from, end)))
           // A rewrite takes effect with its last chunk, so only that chunk can conflict.
-          const isOutdated = chunk.streams !== undefined && !replacements.every(({ before }) => overlay.isCurrent(before))
+          const isOutdated = chunk.streams !== undefined && !replacements.every(({ before }) => loader.overlay.isCurrent(before))
           if (isOutdated || hasNewerEvents.includes(true)) {
             return false
           }
-          const expectedRevision = overlayRevision
+          const expectedRevision = loader.overlay.revision
           isWritten = (await store.append(overlayStream, [event], expectedRevision < 0 ? 'noStream' : expectedRevision)).ok
           await syncRewrites()
-          if (overlayRevision === expectedRevision) {
+          if (loader.overlay.revision === expectedRevision) {
             throw new StoreUnavailableError(
               `EventStoreDB store: the newest events of the stream ${overlayStream} cannot be read. Remove its truncation or expiry settings`,
             )
@@ -191,13 +168,16 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     })
 
   /** Returns false if the stream's events were moved to another stream, in which case its name may contain an erased account ID. */
-  const hasOwnName = (stream: string): boolean => overlay.getSegments(stream).at(-1)!.first === 0
+  const hasOwnName = (stream: string): boolean => loader.overlay.getSegments(stream).at(-1)!.first === 0
 
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
+    if (loader.needsReload) {
+      await syncRewrites()
+    }
     // A subscriber that starts at the beginning of the log never saw the original events, so earlier rewrites are not reported to it.
-    let reportedUpTo = after < 0n ? overlayPosition : after
-    const serverFilter = prefixes && { prefixes: [...overlay.toServerPrefixes(prefixes), overlayStream] }
+    let reportedUpTo = after < 0n ? loader.overlay.position : after
+    const serverFilter = prefixes && { prefixes: [...loader.overlay.toServerPrefixes(prefixes), overlayStream] }
     for await (const batch of store.follow({ ...options, ...serverFilter })) {
       if (batch.events.some(({ stream }) => stream === overlayStream)) {
         await syncRewrites()
@@ -206,11 +186,11 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
         yield batch
         continue
       }
-      const rewritten = overlay.summarize(reportedUpTo, batch.position, (stream) => matchesPrefixes(stream, prefixes))
+      const rewritten = loader.overlay.summarize(reportedUpTo, batch.position, (stream) => matchesPrefixes(stream, prefixes))
       if (batch.position > reportedUpTo) {
         reportedUpTo = batch.position
       }
-      const events = batch.events.map(overlay.apply).filter(({ stream }) => matchesPrefixes(stream, prefixes))
+      const events = batch.events.map(loader.overlay.apply).filter(({ stream }) => matchesPrefixes(stream, prefixes))
       const deleted = batch.deleted?.filter(hasOwnName) ?? []
       const reconfigured = batch.reconfigured?.filter(hasOwnName) ?? []
       yield { ...batch, events, deleted, reconfigured, ...(rewritten && { rewritten }) }
@@ -218,10 +198,6 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
   }
 
   await syncRewrites()
-  const restriction = hasRewrites() ? undefined : (await store.inspectStream?.(overlayStream))?.restriction
-  if (restriction && ['hard-deleted', 'soft-deleted', 'truncated'].includes(restriction) && (await store.lastScavenge?.())) {
-    throw createLostRewritesError()
-  }
   const rewritableStore: EventStore = {
     ...store,
     append,
@@ -231,12 +207,19 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     listConfiguredStreams: async (prefixes) => ((await store.listConfiguredStreams?.(prefixes)) ?? []).filter(hasOwnName),
     last: async (prefixes) => {
       const last = await store.last(prefixes)
-      return last && overlay.apply(last)
+      return last && loader.overlay.apply(last)
     },
     rewrite,
     syncRewrites,
   }
-  return { store: rewritableStore, rewritten: { upTo: () => overlayPosition, isIn: overlay.isRewritten, isAt: overlay.isReplaced } }
+  return {
+    store: rewritableStore,
+    rewritten: {
+      upTo: () => loader.overlay.position,
+      isIn: (stream: string) => loader.overlay.isRewritten(stream),
+      isAt: (position: bigint) => loader.overlay.isReplaced(position),
+    },
+  }
 }
 
 const finiteOrUndefined = (value: number): number | undefined => (value < Infinity ? value : undefined)
