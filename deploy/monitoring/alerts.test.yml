@@ -243,3 +243,14 @@ tests:
           - { labels: '{alertname="RoomLedgerInboxNearlyFull"}', value: 1 }
           - { labels: '{alertname="RoomLedgerInboxDamaged"}', value: 1 }
       - { expr: ALERTS, eval_time: 10m }
+
+  - name: retention stays paused for more than an hour
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_retention_paused{instance="a"}', values: '1x70' }
+      - { series: 'room_ledger_retention_paused{instance="b"}', values: '0x50 1x20' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname="RoomLedgerRetentionPaused"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="RoomLedgerRetentionPaused"}', value: 1 }

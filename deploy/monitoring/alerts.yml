@@ -49,6 +49,13 @@ groups:
         annotations:
           summary: 'An inbox file of {{ $labels.instance }} is damaged and may hold unrecorded callbacks. Run room-ledger doctor'
           runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerRetentionPaused
+        expr: room_ledger_retention_paused > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'Retention is paused on {{ $labels.instance }}, so expired data is kept. GET /v1/status gives the reason'
+          runbook: docs/how-to/retain-and-hold-data.md
       - alert: RoomLedgerCallbacksRefused
         expr: >-
           increase(live_callbacks_total{result="refused"}[10m]) > 10

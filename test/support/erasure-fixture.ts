@@ -84,7 +84,6 @@ export const openErasureFixture = async () => {
   const dependencies = {
     stamp,
     derivedFiles: [derivedFile],
-    onRewritten: () => undefined,
     shutdownSignal: shutdownController.signal,
     logger: silentLogger,
   }

@@ -1,12 +1,19 @@
-import { onTestFinished } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { chunkForAppend, type EventStore, type JsonObject } from '#store'
 import { erasureRequester, now, type ErasureFixture } from './erasure-fixture.js'
 import { createApiClientEventMetadata, deriveId } from '../../libs/ledger/src/envelope.js'
-import { createAccountErasureService, createRetentionService, LegalHoldService } from '#ledger'
+import { createAccountErasureService, createRetentionService, LegalHoldService, RewriteRunner, type SettledCheck } from '#ledger'
+import { createTestLogger } from './test-logger.js'
 
 export const request = { reason: 'Request 17', by: erasureRequester }
 
 type RetentionOverrides = Partial<Parameters<typeof createRetentionService>[0]>
+
+type RunnerDeps = ConstructorParameters<typeof RewriteRunner>[0]
+
+/** Creates an erasure service with a runner of its own. */
+export const createErasuresAlone = (deps: RunnerDeps & Parameters<typeof createAccountErasureService>[0]) =>
+  createAccountErasureService(deps, new RewriteRunner(deps))
 
 /** Creates the services of one process. It does not retry, so a failure acts like a crash. */
 export const createInstance = (
@@ -18,10 +25,25 @@ export const createInstance = (
   const deps = { ...fixture.dependencies, store: { ...store, compact: undefined }, retryPolicy: { initialMs: 3_600_000 } }
   const items = destroyedRoomIds.map((roomId) => ({ roomId, updatedAt: '2020-01-01T00:00:00.000Z' }))
   const roomIndex = { waitFor: async () => true, listRooms: () => ({ items, nextCursor: null }) } as never
-  const retention = createRetentionService({ ...deps, roomIndex, days: 30, scope: 'all', ...overrides })
-  const erasures = createAccountErasureService({ ...deps, retention, loadCursorEncoder: async () => () => '' })
+  const runner = new RewriteRunner({ ...deps, ...overrides })
+  const retention = createRetentionService({ ...deps, roomIndex, days: 30, scope: 'all', ...overrides }, runner)
+  const erasures = createAccountErasureService({ ...deps, loadCursorEncoder: async () => () => '' }, runner)
   onTestFinished(retention.stop)
-  return { erasures, retention, holds: new LegalHoldService({ ...deps, erasures, retention }) }
+  return { runner, erasures, retention, holds: new LegalHoldService({ ...deps, erasures, retention }) }
+}
+
+/** Runs retention until it logs its result or a pause. Returns the number of rooms that it emptied. */
+export const runRetention = async (
+  fixture: ErasureFixture,
+  destroyedRoomIds: string[],
+  { check, ...overrides }: RetentionOverrides & { check?: SettledCheck } = {},
+): Promise<number> => {
+  const logged = Promise.withResolvers<unknown>()
+  const { retention } = createInstance(fixture, fixture.store, destroyedRoomIds, { ...overrides, logger: createTestLogger(logged.resolve) })
+  retention.start(check)
+  expect(await logged.promise).not.toHaveProperty('err')
+  await retention.stop()
+  return retention.status()!.rooms
 }
 
 export type EventDraft = readonly [type: string, data: JsonObject, second: number, metadata?: JsonObject]

@@ -6,6 +6,7 @@ import {
   createRetentionService,
   describeUnerasedData,
   isRefusal,
+  RewriteRunner,
   type AccountErasureService,
   type ErasurePreview,
   type ErasureRequest,
@@ -59,18 +60,18 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
       store: withForeignEvents(store),
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
-      onRewritten: () => undefined,
       // Stop retrying when the command exits. A failed erasure resumes the next time the command is run or the service starts.
       shutdownSignal: exiting.signal,
       logger,
     }
-    const retention = createRetentionService({ ...rewriteDeps, days: 0 })
+    const runner = new RewriteRunner(rewriteDeps)
+    const retention = createRetentionService({ ...rewriteDeps, days: 0 }, runner)
     exiting.signal.addEventListener('abort', () => void retention.stop())
     const { adminAccount } = settings.live
-    const erasures = createAccountErasureService({ ...rewriteDeps, retention, adminAccount, loadCursorEncoder: feed.getCursorEncoder })
+    const erasures = createAccountErasureService({ ...rewriteDeps, adminAccount, loadCursorEncoder: feed.getCursorEncoder }, runner)
     if (!options.dryRun) {
       // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
-      await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume().then(retention.resume))
+      await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume())
     }
     const consumers = (streams?: typeof webhookStreamNames) =>
       createConsumerStore({ store, locate: feed.locate, now, ...(streams && { streams }) })
@@ -78,8 +79,10 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
       listManualErasureSteps({
         consumers: consumers(),
         webhooks: consumers(webhookStreamNames),
+        expiredBefore: retention.expiredBefore(),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
+    await retention.refresh()
     const results = await eraseEach(erasures, accounts, options)
     const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
     const outputs = results.map((result) =>

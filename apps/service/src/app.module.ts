@@ -18,6 +18,7 @@ import { InfrastructureModule, type InfrastructureOptions } from './infrastructu
 import { LifecycleService } from './lifecycle.service.js'
 import { OnAirModule } from './on-air/on-air.module.js'
 import { ReconciliationModule } from './reconciliation/reconciliation.module.js'
+import { RetentionModule } from './retention/retention.module.js'
 import { RoomsModule } from './rooms/rooms.module.js'
 
 @Module({
@@ -33,6 +34,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
     AuditModule,
     ReconciliationModule,
     ErasureModule,
+    RetentionModule,
     AdminModule,
     HealthModule,
     AuthModule,

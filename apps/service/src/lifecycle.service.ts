@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { CallbackReceiver, RetentionService, Reconciler } from '#ledger'
+import type { CallbackReceiver, Reconciler } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
@@ -13,7 +13,6 @@ import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
 import { DeliveriesService } from './deliveries/deliveries.service.js'
 import { ErasureSync } from './erasure/erasure-sync.service.js'
 import { ErasureService } from './erasure/erasure.service.js'
-import { RETENTION } from './erasure/tokens.js'
 import { FEED } from './feed/tokens.js'
 import { ProjectionWatchdog } from './health/projection-watchdog.js'
 import { ReadModelMonitor } from './health/read-model-monitor.js'
@@ -23,6 +22,7 @@ import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
 import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
 import { RECONCILER } from './reconciliation/tokens.js'
+import { RetentionControl } from './retention/retention-control.service.js'
 
 export interface HttpServer {
   /** Starts serving all routes, and returns the URL. The port may already be open for callbacks. */
@@ -52,7 +52,7 @@ export class LifecycleService {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
-    @Inject(RETENTION) private readonly retention: RetentionService,
+    private readonly retention: RetentionControl,
     @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(FEED) private readonly feed: Feed,
     @Inject(LOGGER) private readonly logger: Logger,

@@ -59,12 +59,22 @@ export { isRefusal, type Refusal } from './refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { erasureJournalStream } from './rewrite/erasure-journal.js'
+export { pauseRetention, readRetentionPause, resumeRetention } from './retention/retention-pause.js'
+export {
+  maxClockLeadMs,
+  retentionPauseReasons,
+  SettledCheck,
+  type RetentionPauseCause,
+  type SettledProbes,
+} from './retention/settled-check.js'
+export { RewriteRunner } from './rewrite/rewrite-runner.js'
+export { erasureJournalStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
 export {
   accessLogStream,
   callbackStreams,
   projectionStreamPrefixes,
   erasuresStream,
   merkleTreeStreams,
+  retentionPausesStream,
   signOutStreamPrefix,
 } from './streams.js'

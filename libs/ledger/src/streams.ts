@@ -13,6 +13,8 @@ export const accessEventType = 'AuditAccessed'
 export const erasuresStream = 'erasures'
 /** The record of legal holds and their releases. */
 export const legalHoldsStream = 'legalHolds'
+/** Says whether retention waits for an administrator. */
+export const retentionPausesStream = 'retentionPauses'
 /** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
 
@@ -57,6 +59,7 @@ export const bookkeepingStreams = [
   'forward-',
   'idempotency-',
   'drift',
+  retentionPausesStream,
 ] as const
 
 /** Followed by the ID of a console session that was ended by signing out. */

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { createErasuresAlone } from '../../../test/support/rewrite-fixture.js'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createAccountErasureService } from '../src/erasure/erasures.js'
 import { createReconciler, type ReconcilerDeps } from '../src/reconciliation/reconciler.js'
 
 const now = (): string => new Date().toISOString()
@@ -43,12 +43,11 @@ it('does not log the account name when an erasure fails', async () => {
   }
   const shutdown = new AbortController()
   onTestFinished(() => shutdown.abort())
-  const erasures = createAccountErasureService({
+  const erasures = createErasuresAlone({
     store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
     stamp: { sdkAppId: 1, now },
     derivedFiles: [],
     loadCursorEncoder: async () => () => '',
-    onRewritten: () => undefined,
     shutdownSignal: shutdown.signal,
     logger,
   })

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { toMerkleLeaf } from '#audit'
-import { createAccountErasureService } from '../src/index.js'
+import { createErasuresAlone } from '../../../test/support/rewrite-fixture.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 
@@ -43,13 +43,12 @@ const seedRooms = async (store: EventStore): Promise<void> => {
   }
 }
 
-const createErasureService = (store: EventStore, derivedFiles: Parameters<typeof createAccountErasureService>[0]['derivedFiles'] = []) =>
-  createAccountErasureService({
+const createErasureService = (store: EventStore, derivedFiles: Parameters<typeof createErasuresAlone>[0]['derivedFiles'] = []) =>
+  createErasuresAlone({
     store,
     stamp,
     derivedFiles,
     loadCursorEncoder: async () => (event) => `${event.revision}`,
-    onRewritten: () => undefined,
     logger: silentLogger,
   })
 

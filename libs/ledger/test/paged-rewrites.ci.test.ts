@@ -57,7 +57,7 @@ describe('a room that takes several pages', () => {
       await retention.stop()
       expect((await fixture.events()).filter(({ type }) => type === 'Emptied')).toHaveLength(2 * eventsPerPage)
 
-      await createInstance(fixture, store, [], { days: 0 }).retention.resume()
+      await createInstance(fixture, store, [], { days: 0 }).runner.resume()
       const events = await fixture.events()
       expect(serializeEvents(events)).not.toMatch(new RegExp(`${account}|encrypted`))
       expectErasuresRecorded(events, 1_100)
@@ -129,7 +129,7 @@ it('never writes to a stream that has only the events of another application, an
 
   expect(await erasures.erase({ ...request, account })).toMatchObject({ events: 3 })
   retention.start()
-  await expect.poll(() => entries, pollOptions).toMatchObject([{ rooms: 1, events: 5, before: expect.any(String) }])
+  await expect.poll(() => entries, pollOptions).toMatchObject([{ rooms: 1, events: 4, before: expect.any(String) }])
   expect((await fixture.events()).filter(({ stream }) => foreignStreams.includes(stream))).toEqual(before)
 })
 
@@ -141,7 +141,7 @@ it('infers the cutoff of a batch that an earlier release ran', async () => {
     [0, '2026-03-30'],
   ] as const) {
     const { retention } = createInstance(fixture, fixture.store, [], { days })
-    await retention.resume()
+    await retention.refresh()
     expect(retention.expiredBefore()).toBe(`${cutoff}T00:00:00.000Z`)
   }
 })

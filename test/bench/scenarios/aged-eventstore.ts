@@ -1,4 +1,4 @@
-import { createRetentionService } from '#ledger'
+import { createRetentionService, RewriteRunner } from '#ledger'
 import { openStore } from '#ledger/open'
 import { activitySettings } from '../../support/activity.js'
 import { silentLogger } from '../../support/test-logger.js'
@@ -77,15 +77,15 @@ const expireRooms = async (prefix: string, rooms: number): Promise<void> => {
   const store = await openLedgerStore(prefix)
   const items = Array.from({ length: rooms }, (_, slot) => ({ roomId: `show-${slot}`, updatedAt: '' }))
   const { promise: finished, resolve, reject } = Promise.withResolvers()
-  const retention = createRetentionService({
+  const deps = {
     store,
     stamp: { sdkAppId, now: () => new Date().toISOString() },
     days: 30,
     roomIndex: { waitFor: async () => true, listRooms: () => ({ items, nextCursor: null }) },
     derivedFiles: [],
-    onRewritten: () => undefined,
     logger: Object.assign(silentLogger.child({}), { info: resolve, error: reject }),
-  })
+  }
+  const retention = createRetentionService(deps, new RewriteRunner(deps))
   retention.start()
   await finished
   await retention.stop()

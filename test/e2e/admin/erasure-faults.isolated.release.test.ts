@@ -1,6 +1,5 @@
 import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
-import { createAccountErasureService } from '#ledger'
 import { StoreUnavailableError, type EventStore } from '#store'
 import {
   erasureRequester,
@@ -14,6 +13,7 @@ import {
 } from '../../support/erasure-fixture.js'
 import { withWriteFault } from '../../support/faulty-store.js'
 import { findFilesContaining } from '../../support/file-search.js'
+import { createErasuresAlone } from '../../support/rewrite-fixture.js'
 
 const noRetries = { initialMs: 3_600_000 }
 
@@ -40,9 +40,9 @@ describe('an erasure interrupted by a store failure', () => {
   const createErasures = (
     store: EventStore,
     { dependencies }: ErasureFixture,
-    overrides: Partial<Parameters<typeof createAccountErasureService>[0]> = {},
+    overrides: Partial<Parameters<typeof createErasuresAlone>[0]> = {},
   ) =>
-    createAccountErasureService({
+    createErasuresAlone({
       ...dependencies,
       store,
       loadCursorEncoder: async () => (event) => `${event.revision}`,
@@ -54,7 +54,7 @@ describe('an erasure interrupted by a store failure', () => {
     reason: `Request ${uniqueSuffix}`,
     by: { ...erasureRequester, onBehalfOf: account },
   })
-  const listFixtureErasures = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: ErasureFixture) =>
+  const listFixtureErasures = async (erasures: ReturnType<typeof createErasuresAlone>, fixture: ErasureFixture) =>
     (await erasures.list()).filter(({ reason }) => reason === buildRequest(fixture).reason)
   const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailableError)
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createRetentionService } from '#ledger'
+import { createRetentionService, RewriteRunner } from '#ledger'
 import { createNonRoomEvent, type EventStore } from '#store'
 import {
   erasureRequester,
@@ -15,6 +15,7 @@ import {
 } from '../../support/erasure-fixture.js'
 import { withWriteFault } from '../../support/faulty-store.js'
 import { findFilesContaining } from '../../support/file-search.js'
+import { createInstance } from '../../support/rewrite-fixture.js'
 
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
@@ -25,7 +26,8 @@ describe('the retention job', () => {
       return { items, nextCursor: from + limit < roomIds.length ? String(from + limit) : null }
     }
     const roomIndex = { waitFor: async () => true, listRooms } as never
-    const retention = createRetentionService({ ...dependencies, store, roomIndex, days: 30, scope, retryPolicy: quickRetries })
+    const runner = new RewriteRunner({ ...dependencies, store, retryPolicy: quickRetries })
+    const retention = createRetentionService({ ...dependencies, store, roomIndex, days: 30, scope }, runner)
     retention.start()
     onTestFinished(retention.stop)
     return retention
@@ -87,14 +89,14 @@ describe('the retention job', () => {
 
   it('records the purge of expired broadcasts at the next startup if a crash interrupted the batch', async () => {
     const fixture = await openErasureFixture()
-    const { store, dependencies } = fixture
+    const { store } = fixture
     await fillRoomInUse(fixture)
     const { faultyStore, hasFailed } = withWriteFault(store, { write: 3, when: 'before', isPersistent: true })
     const crashed = startRetention(faultyStore, fixture, [], 'all')
     await expect.poll(hasFailed, pollOptions).toBe(true)
     await crashed.stop()
 
-    await createRetentionService({ ...dependencies, store, roomIndex: {} as never, days: 0 }).resume()
+    await createInstance(fixture, store).runner.resume()
     expectErasuresRecorded(await fixture.events(), 2)
     expect(fixture.derivedFileCalls.isRebuilt).toBe(true)
   })
@@ -104,7 +106,7 @@ describe('the retention job', () => {
     { release: 'a release that did not mark batches as finished', isMarked: false },
   ])('does not search the log at every startup after $release has purged a room', async ({ isMarked }) => {
     const fixture = await openErasureFixture()
-    const { account, store, dependencies } = fixture
+    const { account, store } = fixture
     await fixture.recordLife(account, account)
     const appendUnlessMarker: EventStore['append'] = (stream, events, expected) =>
       store.append(stream, stream === 'retentionBatches' ? [] : events, expected)
@@ -112,8 +114,7 @@ describe('the retention job', () => {
     await expect.poll(() => fixture.derivedFileCalls.isCompacted, pollOptions).toBe(true)
     await retention.stop()
     const readAll = vi.fn<EventStore['readAll']>(store.readAll)
-    const startUp = () =>
-      createRetentionService({ ...dependencies, store: { ...store, readAll }, roomIndex: {} as never, days: 0 }).resume()
+    const startUp = () => createInstance(fixture, { ...store, readAll }).runner.resume()
 
     await startUp()
     expect(readAll).toHaveBeenCalledTimes(isMarked ? 0 : 1)
@@ -161,7 +162,7 @@ describe('the retention job', () => {
 
   it('finishes an interrupted batch at the next startup, even if an account erasure started in the meantime', async () => {
     const fixture = await openErasureFixture()
-    const { account, store, dependencies } = fixture
+    const { account, store } = fixture
     await fixture.recordLife(account, account)
     const { faultyStore, hasFailed } = withWriteFault(store, { write: 3, when: 'before', isPersistent: true })
     const crashed = startRetention(faultyStore, fixture, [account])
@@ -169,7 +170,7 @@ describe('the retention job', () => {
     await crashed.stop()
     await fixture.append('erasing', 'ErasureBegun', { erasureId: randomUUID() })
 
-    await createRetentionService({ ...dependencies, store, roomIndex: {} as never, days: 0 }).resume()
+    await createInstance(fixture, store).runner.resume()
     expectErasuresRecorded(await fixture.events(), 2)
   })
 })

@@ -113,7 +113,7 @@ describe('retention', () => {
       }
       return BigInt(syncCount >= 3)
     }
-    await createInstance(fixture, { ...store, syncRewrites }, [], { days: 0 }).retention.resume()
+    await createInstance(fixture, { ...store, syncRewrites }, [], { days: 0 }).runner.resume()
     mayContinue.resolve()
     await hasCrashed.promise
     expectErasuresRecorded(await fixture.events(), 600)

@@ -168,6 +168,7 @@ describe("the service, when non-room streams contain other programs' events", ()
       erasing: ['ErasureBegun', 'RoomsEmptied', 'EventsEmptied'],
       erasures: ['ErasureRequested', 'SubjectErased'],
       resumedErasures: ['ErasureResumed'],
+      retentionPauses: ['RetentionPaused', 'RetentionResumed'],
       retentionBatches: ['RetentionBatchFinished'],
       'emptied-x': ['Emptied', 'AuditAccessed'],
     }

@@ -63,12 +63,17 @@ const describeUnreachable = (cause: string, { baseUrl, timeoutMs, proxy }: Setti
 const maxSkewMs = 5_000
 const clockTimeoutMs = 5_000
 
+/** Returns the `Date` header of the vendor's server in Unix milliseconds, or NaN if there is none. */
+export const readVendorTime = async (baseUrl: string): Promise<number> => {
+  const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(clockTimeoutMs) } as const
+  const response = await fetch(baseUrl, options).catch(() => undefined)
+  return Date.parse(response?.headers.get('date') ?? '')
+}
+
 /** Compares this machine's clock with the `Date` header of the vendor's server. */
 export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<DoctorFinding> => {
   const sentAt = Date.now()
-  const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(clockTimeoutMs) } as const
-  const response = await fetch(live.baseUrl, options).catch(() => undefined)
-  const serverTime = Date.parse(response?.headers.get('date') ?? '')
+  const serverTime = await readVendorTime(live.baseUrl)
   if (Number.isNaN(serverTime)) {
     return createSkippedFinding('clock', 'not checked: the vendor sent no response with a Date header')
   }

@@ -7,6 +7,7 @@ import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkInbox } from './check-inbox.js'
+import { checkRetentionPause } from './check-retention-pause.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
 import { checkReadModels } from './check-read-models.js'
@@ -95,6 +96,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* checkInbox(settings)
   yield* await checkEventStore(settings)
   yield* await checkReadModels(settings)
+  yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkRetention(settings)
   yield* (await runChecklist(settings)).flatMap(toChecklistFindings)
   if (inSandbox) {

@@ -113,6 +113,7 @@ export const auditTexts = {
       'GET /v1/audit/owner-changes': ['Listed owner changes', '查看了房主变更'],
       'GET /v1/audit/activity': ['Listed a person’s activity', '查看了人员的操作记录'],
       'GET /v1/audit/evidence': ['Downloaded evidence', '下载了证据包'],
+      'POST /v1/retention/resume': ['Resumed retention', '恢复了到期数据清理'],
       'GET /v1/legal-holds': ['Listed legal holds', '查看了法律保全'],
       'POST /v1/legal-holds': ['Placed a legal hold', '设置了法律保全'],
       'POST /v1/legal-holds/{holdId}/release': ['Released a legal hold', '解除了法律保全'],

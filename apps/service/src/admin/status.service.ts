@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
-import type { RetentionService, Reconciler } from '#ledger'
+import type { Reconciler } from '#ledger'
 import { runChecklist } from '#ledger/checklist'
 import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, type HealthCheck, type Settings } from '#platform'
@@ -15,12 +15,12 @@ import { calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
 import { singleFlight } from '../common/single-flight.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
-import { RETENTION } from '../erasure/tokens.js'
 import { ConsumerService } from '../feed/consumer.service.js'
 import { StoreHealthCheck } from '../health/store.health.js'
 import { VendorHealthCheck } from '../health/vendor.health.js'
 import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
+import { RetentionControl } from '../retention/retention-control.service.js'
 
 /** The status of one instance. Counters are reset when the instance restarts. */
 export interface ServiceStatus extends Awaited<ReturnType<StatusService['load']>> {}
@@ -44,7 +44,7 @@ export class StatusService {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
-    @Inject(RETENTION) private readonly retention: RetentionService,
+    private readonly retention: RetentionControl,
     private readonly storeHealth: StoreHealthCheck,
     private readonly vendorHealth: VendorHealthCheck,
     private readonly consumers: ConsumerService,
@@ -93,7 +93,7 @@ export class StatusService {
       /** The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */
       forwards,
       /** The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
-      retention: this.retention.status(),
+      retention: await this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
       /** The production-readiness checks and their results. */
       checklist: await runChecklist(this.settings),

@@ -7,6 +7,7 @@ import {
   createAccessLog,
   createAnomalyListReader,
   createReviewRecorder,
+  pauseRetention,
   type ReviewRecorder,
   type RoomLedger,
 } from '#ledger'
@@ -40,6 +41,7 @@ export const auditProviders: readonly Provider[] = [
         sink: checkpointSink === undefined ? undefined : openCheckpointSink(checkpointSink, s3),
         intervalMs: checkpointIntervalMs,
         now: clock.now,
+        onLoss: (lossId) => pauseRetention(store, 'events-lost', clock.now, lossId),
         logger,
       })
     },

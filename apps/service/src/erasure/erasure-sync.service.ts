@@ -53,8 +53,9 @@ export class ErasureSync {
     @Inject(ROOM_INDEX) roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) auditLog: AuditLog,
     @Inject(LOGGER) logger: Logger,
-    private readonly receivedCallbacks: ReceivedCallbackLog,
+    receivedCallbacks: ReceivedCallbackLog,
   ) {
+    store.invalidation.subscribe(() => receivedCallbacks.forgetRooms())
     this.readModels = [roomIndex, auditLog]
     this.startedEmpty = roomIndex.status().position < 0n
     this.pollTask = new PeriodicTask({
@@ -154,7 +155,6 @@ export class ErasureSync {
 
   private async catchUpTo(position: bigint): Promise<void> {
     await Promise.all(this.readModels.map((readModel) => readModel.waitFor(position)))
-    this.receivedCallbacks.forgetRooms()
     this.onErasureApplied()
     if (position === this.lastRewrite) {
       this.isCatchingUp = false

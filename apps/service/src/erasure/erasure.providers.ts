@@ -7,6 +7,7 @@ import {
   createRetentionService,
   ErasurePlanner,
   LegalHoldService,
+  RewriteRunner,
   type AccountErasureService,
   type CallbackReceiver,
   type LogTaskRunner,
@@ -18,7 +19,6 @@ import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
-import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { AUDIT_LOG, EVENT_STORE, LOG_TASK_RUNNER, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -27,15 +27,25 @@ import { ERASURES, RETENTION } from './tokens.js'
 
 export const erasureProviders: Provider[] = [
   {
+    provide: RewriteRunner,
+    inject: [SETTINGS, EVENT_STORE, ErasureSync, Clock, ShutdownSignal, LOGGER],
+    useFactory: (settings: Settings, store: EventStore, erasureSync: ErasureSync, clock: Clock, shutdown: ShutdownSignal, logger: Logger) =>
+      new RewriteRunner({
+        store,
+        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        derivedFiles: erasureSync.readModelsToRewrite,
+        shutdownSignal: shutdown.signal,
+        logger: logger.child({ context: 'erasure' }),
+      }),
+  },
+  {
     provide: ERASURES,
     inject: [
       SETTINGS,
       EVENT_STORE,
       LOG_TASK_RUNNER,
-      RETENTION,
+      RewriteRunner,
       FEED,
-      ErasureSync,
-      ReceivedCallbackLog,
       DeliveriesService,
       CallbackGateway,
       CALLBACK_RECEIVER,
@@ -47,10 +57,8 @@ export const erasureProviders: Provider[] = [
       settings: Settings,
       store: EventStore,
       runLogTask: LogTaskRunner,
-      retention: RetentionService,
+      runner: RewriteRunner,
       feed: Feed,
-      erasureSync: ErasureSync,
-      receivedCallbacks: ReceivedCallbackLog,
       deliveries: DeliveriesService,
       gateway: CallbackGateway,
       receiver: CallbackReceiver,
@@ -58,28 +66,28 @@ export const erasureProviders: Provider[] = [
       shutdown: ShutdownSignal,
       logger: Logger,
     ) =>
-      createAccountErasureService({
-        store,
-        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-        runLogTask,
-        retention,
-        adminAccount: settings.live.adminAccount,
-        loadCursorEncoder: feed.getCursorEncoder,
-        derivedFiles: erasureSync.readModelsToRewrite,
-        withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
-        flushQueuedEvents: () => gateway.flush(),
-        onRewritten: () => receivedCallbacks.forgetRooms(),
-        onErased: (account, mentions) => {
-          receiver.presence.forgetAccount(account)
-          return eraseFromSandbox(settings, account, mentions, logger)
+      createAccountErasureService(
+        {
+          store,
+          stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+          runLogTask,
+          adminAccount: settings.live.adminAccount,
+          loadCursorEncoder: feed.getCursorEncoder,
+          withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
+          flushQueuedEvents: () => gateway.flush(),
+          onErased: (account, mentions) => {
+            receiver.presence.forgetAccount(account)
+            return eraseFromSandbox(settings, account, mentions, logger)
+          },
+          shutdownSignal: shutdown.signal,
+          logger: logger.child({ context: 'erasure' }),
         },
-        shutdownSignal: shutdown.signal,
-        logger: logger.child({ context: 'erasure' }),
-      }),
+        runner,
+      ),
   },
   {
     provide: RETENTION,
-    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, ReceivedCallbackLog, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, RewriteRunner, Clock, LOGGER],
     useFactory: (
       settings: Settings,
       store: EventStore,
@@ -87,23 +95,24 @@ export const erasureProviders: Provider[] = [
       auditLog: AuditLog,
       roomIndex: RoomIndex,
       erasureSync: ErasureSync,
-      receivedCallbacks: ReceivedCallbackLog,
+      runner: RewriteRunner,
       clock: Clock,
       logger: Logger,
     ) =>
-      createRetentionService({
-        store: withForeignEvents(store),
-        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-        days: settings.retentionDays,
-        scope: settings.retentionScope,
-        roomIndex,
-        runLogTask,
-        readOldEvents: auditLog.readEvents,
-        waitForOtherInstances: () => erasureSync.waitForOtherInstances(),
-        derivedFiles: erasureSync.readModelsToRewrite,
-        onRewritten: () => receivedCallbacks.forgetRooms(),
-        logger: logger.child({ context: 'retention' }),
-      }),
+      createRetentionService(
+        {
+          store: withForeignEvents(store),
+          stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+          days: settings.retentionDays,
+          scope: settings.retentionScope,
+          roomIndex,
+          runLogTask,
+          readOldEvents: auditLog.readEvents,
+          waitForOtherInstances: () => erasureSync.waitForOtherInstances(),
+          logger: logger.child({ context: 'retention' }),
+        },
+        runner,
+      ),
   },
   {
     provide: ErasurePlanner,

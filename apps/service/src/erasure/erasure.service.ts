@@ -34,7 +34,7 @@ export class ErasureService {
   async resume(): Promise<void> {
     await this.erasureSync.start(() => void this.reloadAfterErasure(), this.retention.refresh)
     await this.erasures.resume()
-    await this.retention.resume()
+    await this.retention.refresh()
   }
 
   /** Returns all erasures, oldest first, each with the manual steps that remain. */
@@ -49,7 +49,12 @@ export class ErasureService {
   /** Describes what an operator must still do after an erasure, one sentence per step. */
   async remainingSteps(isDryRun = false): Promise<readonly string[]> {
     const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
-    const steps = await listManualErasureSteps({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+    const steps = await listManualErasureSteps({
+      consumers: this.consumers,
+      webhooks: this.webhooks,
+      keepsOriginals,
+      expiredBefore: this.retention.expiredBefore(),
+    })
     return [...steps, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]
   }
 

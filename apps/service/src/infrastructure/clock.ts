@@ -3,6 +3,20 @@ import { createClock } from '#store'
 
 @Injectable()
 export class Clock {
-  /** Returns the current time in RFC 3339. It never decreases, even if the system clock is set back. */
-  readonly now: () => string = createClock().timestamp
+  private source = createClock()
+  private startupOffsetMs = Date.now() - performance.now()
+
+  /** Returns the current time in RFC 3339. Until `restart`, it never decreases, even if the system clock is set back. */
+  readonly now = (): string => this.source.timestamp()
+
+  /** How far the system clock was ahead at startup, if it is right now. */
+  get startupLeadMs(): number {
+    return this.startupOffsetMs + performance.now() - Date.now()
+  }
+
+  /** Continues from the system clock, as a new process would. */
+  restart(): void {
+    this.source = createClock()
+    this.startupOffsetMs = Date.now() - performance.now()
+  }
 }

@@ -35,6 +35,8 @@ export interface CheckpointSignerOptions {
   readonly intervalMs: number
   /** Returns the current time in RFC 3339 format. It must never go backward within one process. */
   readonly now: () => string
+  /** Called whenever a check finds lost events, and before the loss can be acknowledged. The same loss always has the same ID. */
+  readonly onLoss?: (lossId: string) => Promise<void>
   readonly logger: Logger
 }
 
@@ -71,7 +73,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   let sinkReachedAt: string | undefined
   let refused: SigningRefusal | undefined
 
-  const dueInMs = (): number => (last ? Date.parse(last.createdAt) + intervalMs - Date.parse(now()) : 0)
+  // A checkpoint from the future was signed under a wrong clock, and must not postpone the next one.
+  const dueInMs = (): number => (last ? intervalMs - Math.abs(Date.parse(now()) - Date.parse(last.createdAt)) : 0)
 
   /**
    * Loads the latest restore record. If any instance has acknowledged a restore since the previous call, the signer's cached state is
@@ -175,6 +178,9 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       } catch (error) {
         if (error instanceof CheckpointRefusedError) {
           setRefusal(toSigningRefusal(error))
+        }
+        if (error instanceof UnacknowledgedLossError) {
+          await options.onLoss?.(`${guard.restore?.number ?? 0}.${error.missingEvents.length}`)
         }
         throw error
       } finally {
@@ -289,6 +295,18 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       const timer = new AbortController()
       await Promise.race([firstAttempt.promise, sleep(timeoutMs, undefined, { ref: false, signal: timer.signal })])
       timer.abort()
+    },
+    /** Compares the log with its checkpoints now. Returns false if that is not possible yet. @throws StoreUnavailableError */
+    checkForLoss: async (): Promise<boolean> => {
+      try {
+        await sign('if-due')
+        return true
+      } catch (error) {
+        if (!(error instanceof CheckpointRefusedError)) {
+          throw error
+        }
+        return error instanceof UnacknowledgedLossError
+      }
     },
     /**
      * Returns the signer's status. Each field is undefined if it does not apply.

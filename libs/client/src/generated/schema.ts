@@ -1404,57 +1404,20 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/status': {
+  '/v1/retention/resume': {
     parameters: {
       query?: never
       header?: never
       path?: never
       cookie?: never
     }
+    get?: never
+    put?: never
     /**
-     * Get the status of the store, read models, vendor, audit log, and subscribers
-     * @description Describes the instance that handled the request. `checklist` lists the production requirements that the service can check. Each failed item explains how to fix the problem.
+     * Resume retention after legal holds may have been lost
+     * @description Place any missing holds first, because a run that is due begins within seconds. Repeating the request changes nothing.
      */
-    get: operations['getStatus']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/keys': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List API keys with their scopes and last use
-     * @description Lists the keys in `API_KEYS_FILE`, without any part of their secrets. `lastUsedAt` covers only this instance since it started, so null does not mean that a key is unused.
-     */
-    get: operations['listKeys']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/projections': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List the projections with their state and lag */
-    get: operations['listProjections']
-    put?: never
-    post?: never
+    post: operations['resumeRetention']
     delete?: never
     options?: never
     head?: never
@@ -1524,6 +1487,63 @@ export interface paths {
     }
     /** Get metrics in the Prometheus format */
     get: operations['getMetrics']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/status': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Get the status of the store, read models, vendor, audit log, and subscribers
+     * @description Describes the instance that handled the request. `checklist` lists the production requirements that the service can check. Each failed item explains how to fix the problem.
+     */
+    get: operations['getStatus']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/keys': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List API keys with their scopes and last use
+     * @description Lists the keys in `API_KEYS_FILE`, without any part of their secrets. `lastUsedAt` covers only this instance since it started, so null does not mean that a key is unused.
+     */
+    get: operations['listKeys']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/projections': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List the projections with their state and lag */
+    get: operations['listProjections']
     put?: never
     post?: never
     delete?: never
@@ -1804,6 +1824,10 @@ export interface components {
       /** @description The reason for the release. At most 2000 bytes. */
       reason: string
     }
+    ResumeRetentionBody: {
+      /** @description Why it is safe to continue, such as who has checked the legal holds. At most 2000 bytes. */
+      reason: string
+    }
     SignInBody: {
       /** @description The secret of an API key. */
       apiKey?: string
@@ -1836,13 +1860,6 @@ export interface components {
       from: number
       /** @description The revision of the last missing event, or null if the whole stream is gone and its length is unknown. */
       to: number | null
-    }
-    RetentionStatus: {
-      days: number
-      /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
-      before: string
-      /** @description The number of rooms whose data has been removed since the service started. */
-      rooms: number
     }
     ReceivedCallback: {
       /** Format: date-time */
@@ -1966,7 +1983,27 @@ export interface components {
         behind: number
       }
       /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
-      retention: null | components['schemas']['RetentionStatus']
+      retention: {
+        days: number
+        /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
+        before: string
+        /** @description The number of rooms whose data has been removed since the service started. */
+        rooms: number
+        /** @description Why retention is not emptying anything, or null if nothing holds it up. */
+        paused: string | null
+        /**
+         * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
+         * @enum {string}
+         */
+        pauseCause?:
+          | 'restored'
+          | 'events-lost'
+          | 'log-unchecked'
+          | 'inbox-backlog'
+          | 'rewrite-unfinished'
+          | 'instance-silent'
+          | 'clock-ahead'
+      } | null
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
         unreportedChanges: components['schemas']['UnreportedChanges']
@@ -2889,7 +2926,7 @@ export interface components {
       /** @description Null while the gap continues. */
       to: string | null
       /** @enum {string} */
-      cause: 'not-running' | 'rejecting' | 'restored' | 'instance-silent'
+      cause: 'restored' | 'instance-silent' | 'not-running' | 'rejecting'
       /** @description Present if the gap began with an orderly shutdown. */
       cleanStop?: boolean
     }
@@ -3607,6 +3644,15 @@ export interface components {
       destroyCause: string | null
       roomId: string
       reconciliation: components['schemas']['Reconciliation']
+    }
+    RetentionPauseStatus: {
+      /** @description Why retention is not emptying anything, or null if nothing holds it up. */
+      paused: string | null
+      /**
+       * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
+       * @enum {string}
+       */
+      pauseCause?: 'restored' | 'events-lost' | 'log-unchecked' | 'inbox-backlog' | 'rewrite-unfinished' | 'instance-silent' | 'clock-ahead'
     }
     /** @description A period during which an account owned a room. `certain` is set only if the query has an `at` time. It is false if the period's start or end is too imprecise to tell whether the period includes that time. */
     OwnershipAsOf: {
@@ -6823,7 +6869,7 @@ export interface operations {
            *         {
            *           "from": "alice",
            *           "to": "bob",
-           *           "cause": "not-running"
+           *           "cause": "restored"
            *         }
            *       ],
            *       "nextCursor": null
@@ -10148,6 +10194,169 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
+  resumeRetention: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ResumeRetentionBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "paused": "paused"
+           *     }
+           */
+          'application/json': components['schemas']['RetentionPauseStatus']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getLiveness: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "status": "ok"
+           *     }
+           */
+          'application/json': components['schemas']['Liveness']
+        }
+      }
+      400: components['responses']['invalid-request']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getReadiness: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "status": "ok",
+           *       "details": {}
+           *     }
+           */
+          'application/json': components['schemas']['Readiness']
+        }
+      }
+      400: components['responses']['invalid-request']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getCallbackHealth: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "status": "ok"
+           *     }
+           */
+          'application/json': components['schemas']['CallbackHealth']
+        }
+      }
+      400: components['responses']['invalid-request']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getMetrics: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example # TYPE http_requests_total counter
+           *     http_requests_total{method="GET",route="/v1/rooms",status="200"} 1
+           */
+          'text/plain': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   getStatus: {
     parameters: {
       query?: never
@@ -10263,7 +10472,8 @@ export interface operations {
            *       "retention": {
            *         "days": 1,
            *         "before": "before",
-           *         "rooms": 1
+           *         "rooms": 1,
+           *         "paused": "paused"
            *       },
            *       "callbacks": {
            *         "lastReceived": {
@@ -10409,121 +10619,6 @@ export interface operations {
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getLiveness: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "status": "ok"
-           *     }
-           */
-          'application/json': components['schemas']['Liveness']
-        }
-      }
-      400: components['responses']['invalid-request']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getReadiness: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "status": "ok",
-           *       "details": {}
-           *     }
-           */
-          'application/json': components['schemas']['Readiness']
-        }
-      }
-      400: components['responses']['invalid-request']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getCallbackHealth: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "status": "ok"
-           *     }
-           */
-          'application/json': components['schemas']['CallbackHealth']
-        }
-      }
-      400: components['responses']['invalid-request']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getMetrics: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example # TYPE http_requests_total counter
-           *     http_requests_total{method="GET",route="/v1/rooms",status="200"} 1
-           */
-          'text/plain': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

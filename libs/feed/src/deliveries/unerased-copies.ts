@@ -7,6 +7,8 @@ interface UnerasedCopiesDeps {
   readonly webhooks: Pick<ConsumerStore, 'list'>
   /** True on EventStoreDB, where the original events stay on disk until the data is migrated to a new store. False on SQLite. */
   readonly keepsOriginals: boolean
+  /** Set if retention has emptied anything. */
+  readonly expiredBefore?: string | undefined
 }
 
 /**
@@ -14,7 +16,12 @@ interface UnerasedCopiesDeps {
  * cannot delete itself.
  * @throws StoreUnavailableError
  */
-export const listManualErasureSteps = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
+export const listManualErasureSteps = async ({
+  consumers,
+  webhooks,
+  keepsOriginals,
+  expiredBefore,
+}: UnerasedCopiesDeps): Promise<readonly string[]> => {
   const [allConsumers, allWebhooks] = await Promise.all([consumers.list(), webhooks.list()])
   const unnotifiedReaders = [
     ...allConsumers.filter(excludesErasures).map(({ name }) => `consumer ${name}`),
@@ -32,6 +39,11 @@ export const listManualErasureSteps = async ({ consumers, webhooks, keepsOrigina
   } else {
     instructions.push(
       'The erasure replaces the SQLite file. Other programs that have the file open must reopen it once the status is `done`, or their queries will fail. While any of those programs has a transaction open, the erasure stays `running`.',
+    )
+  }
+  if (expiredBefore !== undefined) {
+    instructions.push(
+      `Retention does not notify subscribers, so their copies of expired data may still name the account. Delete what consumers, webhook targets, and warehouses have from before ${expiredBefore}.`,
     )
   }
   for (const reader of unnotifiedReaders) {

@@ -24,6 +24,13 @@ export const createLogCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCh
   }
 }
 
+/** Removes the name of a rewritten stream, which may identify a person. The next event that is applied completes the checkpoint again. */
+export const forgetCheckpointStream = (db: DatabaseSync, streams: readonly string[]): void => {
+  db.prepare("UPDATE checkpoint SET stream = '', event_id = '' WHERE stream IN (SELECT value FROM json_each(?))").run(
+    JSON.stringify(streams),
+  )
+}
+
 /**
  * Checks that the file was built from this store, by looking up the checkpoint's event. Comparing positions is not enough: a restored
  * backup or a different ledger may have a longer log and still lack that event.
@@ -35,7 +42,7 @@ export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promi
     return true
   }
   const { stream, revision, id, position } = checkpoint
-  const event = await readVisibleEventAt(store, stream, revision)
+  const event = stream === '' ? undefined : await readVisibleEventAt(store, stream, revision)
   // The server no longer returns this event when its stream is read. Searching the whole log would delay startup, so check only that the
   // log has reached the checkpoint's position.
   if (event === 'hidden') {

@@ -15,7 +15,7 @@ import {
 import { assertFreeSpace, isSqliteCorruptionError, measureUsedBytes } from '#store/sqlite-file'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
-import { readLogCheckpoint } from './log-checkpoint.js'
+import { forgetCheckpointStream, readLogCheckpoint } from './log-checkpoint.js'
 import { createPositionTracker } from './position-tracker.js'
 
 /** How long a compaction waits for the projector to reach the end of the log. */
@@ -122,6 +122,7 @@ export const openProjector = async (
     // ends the transaction.
     file.db.exec('BEGIN IMMEDIATE')
     await writer.rewrite(change)
+    forgetCheckpointStream(file.db, change.streams)
     file.db.exec('COMMIT')
     needsReplacement = false
     store.invalidation.invalidate(change.streams)

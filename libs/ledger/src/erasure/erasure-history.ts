@@ -38,6 +38,7 @@ export class ErasureHistory {
   readonly #revisions: number[] = []
   readonly #completedIds = new Set<unknown>()
   #nextRevision = 0
+  #version = 0
 
   constructor(store: EventStore, stamp: EnvelopeContext) {
     this.#store = store
@@ -46,9 +47,13 @@ export class ErasureHistory {
   }
 
   /** Lists the erasures, oldest first. They are read each time, because a later erasure can change their reasons and requesters. */
-  async list(): Promise<readonly RecordedErasure[]> {
-    await this.#mutex.runExclusive('read', () => this.#readNewEvents())
-    return Array.fromAsync(readStoredEvents(this.#store, erasuresStream, [...this.#revisions]), ({ data, metadata }): RecordedErasure => {
+  list(): Promise<readonly RecordedErasure[]> {
+    return this.#mutex.runExclusive('read', () => this.#readAll())
+  }
+
+  async #readAll(): Promise<readonly RecordedErasure[]> {
+    await this.#readNewEvents()
+    return Array.fromAsync(readStoredEvents(this.#store, erasuresStream, this.#revisions), ({ data, metadata }): RecordedErasure => {
       const { erasureId, reason, requestedBy, rooms, events, mentions, holdIds } = data as unknown as RecordedErasure
       const status = this.#completedIds.has(erasureId) ? 'done' : 'running'
       const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
@@ -81,6 +86,13 @@ export class ErasureHistory {
   }
 
   async #readNewEvents(): Promise<void> {
+    // The server may have been restored, so that revisions repeat.
+    if (this.#store.invalidation.listOutdated(this.#version) === 'all') {
+      this.#nextRevision = 0
+      this.#revisions.length = 0
+      this.#completedIds.clear()
+    }
+    this.#version = this.#store.invalidation.version
     for await (const { type, data, revision } of withoutForeignEvents(this.#store).readStream(erasuresStream, {
       from: this.#nextRevision,
     })) {

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { KeyedMutex } from '#async'
 import { getRoomIdOfStream } from '#room'
 import { withForeignEvents, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
@@ -23,7 +22,7 @@ import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import type { AccountScan } from './find-account.js'
 import { replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
-import { RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
+import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
 import { containsAccount } from './rules/replace-word.js'
 
 export type { ErasureCounts, ErasureRequest, RecordedErasure }
@@ -31,9 +30,7 @@ export type { ErasureCounts, ErasureRequest, RecordedErasure }
 /** How long to remember an erasure request whose client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface AccountErasureServiceDeps extends RewriteRunnerDeps, ErasurePlannerDeps {
-  /** The retention service of the same process. An erasure never overlaps its batches. */
-  readonly retention?: { readonly mutex: KeyedMutex; finishBatches(): Promise<void> }
+export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'stamp' | 'logger'>, ErasurePlannerDeps {
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
   /** Loads the function that converts an event to its cursor in the event feed. */
@@ -94,6 +91,7 @@ export class AccountErasureService {
   readonly #journal: ErasureJournal
   readonly #history: ErasureHistory
   readonly #planner: ErasurePlanner
+  readonly #recorder: ErasureRecorder
   readonly #runner: RewriteRunner
   readonly #deliveryPause: DeliveryPause
   /**
@@ -110,25 +108,21 @@ export class AccountErasureService {
   readonly #running = new Map<string, { readonly pending: PendingErasure; readonly newIds: Map<string, string> }>()
   #isAnyRecorded = false
 
-  constructor(deps: AccountErasureServiceDeps) {
+  constructor(deps: AccountErasureServiceDeps, runner: RewriteRunner) {
     const { store, stamp } = deps
     this.#deps = deps
     this.#journal = new ErasureJournal(store, stamp.now)
     this.#history = new ErasureHistory(store, stamp)
     this.#planner = new ErasurePlanner(deps)
     this.#deliveryPause = new DeliveryPause(deps.withDeliveriesPaused)
-    this.#runner = new RewriteRunner(
-      deps,
-      {
-        failureMessage: 'Could not complete an erasure',
-        recorder: new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder),
-        listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
-        loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
-        continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
-        compact: (compactFiles) => this.#compact(compactFiles),
-      },
-      deps.retention?.mutex,
-    )
+    this.#recorder = new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder)
+    this.#runner = runner
+    runner.addPolicy({
+      listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
+      loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
+      continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
+      compact: (compactFiles) => this.#compact(compactFiles),
+    })
   }
 
   /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
@@ -160,7 +154,7 @@ export class AccountErasureService {
   /** Returns the progress of an erasure that is still in the journal. */
   getProgress({ erasureId, events }: RecordedErasure): ErasureProgress {
     const job = this.#runner.getJob(erasureId)
-    // Releases up to 98f1241 did not write the planned counts to the journal.
+    // Releases up to 0.2.0 did not write the planned counts to the journal.
     const total = events || (job?.done ?? 0)
     return job ? { phase: job.phase, done: Math.min(job.done, total), total } : { phase: 'waiting', done: null, total }
   }
@@ -233,7 +227,7 @@ export class AccountErasureService {
     return undefined
   }
 
-  /** Finishes the erasures that a crash has interrupted. Call this once, before serving queries. */
+  /** Finishes the erasures and retention batches that a crash has interrupted. Call this once, before serving queries. */
   async resume(): Promise<void> {
     await this.#runner.resume()
     await this.#deliveryPause.end()
@@ -262,7 +256,6 @@ export class AccountErasureService {
   #runExclusively<Result>(task: () => Promise<Result>): Promise<Result> {
     return this.#runner.withLock(async () => {
       await this.#runner.finishUnfinished()
-      await this.#deps.retention?.finishBatches()
       const result = await task()
       await this.#deliveryPause.end()
       return result
@@ -328,6 +321,7 @@ export class AccountErasureService {
     return {
       erasureId,
       position,
+      recorder: this.#recorder,
       requesterId: pending.by.id,
       rewrite: async (job) => {
         await this.#deliveryPause.begin()
@@ -362,5 +356,5 @@ export class AccountErasureService {
   }
 }
 
-export const createAccountErasureService = (deps: AccountErasureServiceDeps): AccountErasureService =>
-  new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) })
+export const createAccountErasureService = (deps: AccountErasureServiceDeps, runner: RewriteRunner): AccountErasureService =>
+  new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) }, runner)

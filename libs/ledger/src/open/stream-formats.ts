@@ -142,6 +142,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
       EventsEmptied: ofErasure,
     }),
     resumedErasures: unaudited({ ErasureResumed: ofErasure }),
+    retentionPauses: unaudited({ RetentionPaused: { cause: isString }, RetentionResumed: { requestedBy: requester } }),
     retentionBatches: unaudited({ RetentionBatchFinished: ofErasure }),
     [coverageStream]: unaudited({ RunReported: runShape, GapObserved: gapShape, ReportsRequested: {} }),
     [heartbeatStream]: unaudited({ RunContinued: heartbeatShape }),

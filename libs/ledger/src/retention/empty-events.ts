@@ -58,9 +58,8 @@ export const emptyLongRoom = async (context: BatchContext, room: RoomExpiry): Pr
     // Without a lock, the room could be created again between two writes, so all its streams change in one.
     return emptyShortRooms(context, [room])
   }
-  using locks = new DisposableStack()
   for (const { stream } of room.streams.filter(({ target }) => target !== undefined)) {
-    locks.use(store.lockStream(stream))
+    job.lockStream(stream)
   }
   const hasStarted = job.done > 0
   if (hasStarted) {

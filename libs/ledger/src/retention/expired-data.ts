@@ -5,7 +5,10 @@ import {
   onAirEventTypes,
   findExpiredRoomLives,
   foldRoom,
+  getOperationId,
   isFact,
+  isRequestOrOutcome,
+  livesEmptiedEventType,
   isOperationOpen,
   onAirStreamPrefix,
   parseOnAirStreamName,
@@ -14,6 +17,8 @@ import {
   roomStreamPrefix,
   toOnAirStreamName,
   toRoomStreamName,
+  type RoomEvent,
+  type RoomState,
 } from '#room'
 import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
@@ -75,6 +80,17 @@ const selectOnAirEvents = async (log: EventLog, roomId: string, before: string, 
   ]
 }
 
+/** Leaves out the requests, with their outcomes, and the erasure notices that are themselves newer than the cutoff. */
+const withoutRecentDecisions = (
+  events: readonly RoomEvent[],
+  operations: RoomState['operations'],
+  cutoff: string,
+): readonly RoomEvent[] => {
+  const recentIds = new Set<unknown>(operations.filter(({ requestedAt }) => requestedAt >= cutoff).map(({ operationId }) => operationId))
+  const isRecentNotice = ({ type, metadata }: RoomEvent): boolean => String(type) === 'SubjectErased' && metadata.recordedAt >= cutoff
+  return events.filter((event) => !isRecentNotice(event) && !(isRequestOrOutcome(event) && recentIds.has(getOperationId(event))))
+}
+
 /**
  * Finds what has expired in a room, without regard to legal holds. A whole room has expired if it was destroyed before the cutoff, has not
  * been created again, and has no open operation.
@@ -86,18 +102,29 @@ export const planRoomExpiry = async (
 ): Promise<RoomExpiry | undefined> => {
   const stream = toRoomStreamName(roomId)
   const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
-  const { life, operations } = foldRoom(events)
-  if (life?.status === 'destroyed' && life.updatedAt < cutoff && !operations.some(isOperationOpen)) {
+  const { life, operations, emptied } = foldRoom(events)
+  // A recent request stays, and it would be open again without the fact that confirmed it.
+  const confirmingIds = operations.flatMap(({ requestedAt, confirmation }) =>
+    confirmation && requestedAt >= cutoff ? confirmation.eventId : [],
+  )
+  const isOver = life ? life.status === 'destroyed' && life.updatedAt < cutoff : emptied !== undefined && emptied.endedAt < cutoff
+  if (isOver && confirmingIds.length === 0 && !operations.some(isOperationOpen)) {
     const target = `${expiredRoomStreamPrefix}${randomUUID()}`
+    const until = life?.updatedAt ?? emptied!.endedAt
+    const expired = withoutRecentDecisions(events, operations, cutoff)
+    // A stream moves only as a whole. While it has a recent decision, the other events are emptied in place, and a later run moves them all.
+    const moves = expired.length === events.length
+    // The events that an earlier run emptied in place need their record for as long as they stay there.
+    const ranges = toRanges(expired.filter(({ type }) => moves || String(type) !== livesEmptiedEventType).map(({ revision }) => revision))
+    const main = moves ? { stream, ranges, target } : life && { stream, ranges, data: { lives: life.life, until } }
     // A newer seat event belongs to the next broadcast, whose create has not arrived yet.
-    const onAirBefore = new Date(Math.max(Date.parse(cutoff), Date.parse(life.updatedAt) + onAirGraceMs)).toISOString()
+    const onAirBefore = new Date(Math.max(Date.parse(cutoff), Date.parse(until) + onAirGraceMs)).toISOString()
     const onAir = await selectOnAirEvents(log, roomId, onAirBefore, target + expiredOnAirStreamSuffix)
-    const ranges = toRanges(events.map(({ revision }) => revision))
-    return { roomId, isWholeRoom: true, lives: 0, streams: [...onAir, { stream, ranges, target }] }
+    return main && { roomId, isWholeRoom: life !== undefined, lives: 0, streams: [...onAir, main] }
   }
 
   const expiredLives = findExpiredRoomLives(events, cutoff)
-  if (!expiredLives) {
+  if (!expiredLives || confirmingIds.some((id) => expiredLives.eventIds.has(id))) {
     return undefined
   }
   const { lives, until, count, nextLifeStart, eventIds } = expiredLives
@@ -126,14 +153,20 @@ export const createOldEventScanner = (log: EventLog, signal?: AbortSignal): OldE
     }
   }
 
-/** Yields each room in which a broadcast may have ended before the cutoff. */
-export async function* findRoomsWithOldLives(readOldEvents: OldEventReader, cutoff: string): AsyncGenerator<string> {
+type EventQuery = Parameters<OldEventReader>[0]
+
+/** Selects the events that can end a broadcast. If the destroy callback was lost, that is the next create or a reconciliation check. */
+export const selectOldLifeEnds = (cutoff: string): EventQuery => ({ types: ['RoomDestroyed', 'RoomCreated', 'RoomObserved'], to: cutoff })
+
+/** Yields each room that has an event matching one of the queries. */
+export async function* findRooms(readOldEvents: OldEventReader, queries: readonly EventQuery[]): AsyncGenerator<string> {
   const streams = new Set<string>()
-  // If the destroy callback was lost, a broadcast ends with the next create or with a reconciliation check.
-  for await (const { stream, foreign } of readOldEvents({ types: ['RoomDestroyed', 'RoomCreated', 'RoomObserved'], to: cutoff })) {
-    if (foreign === undefined && stream.startsWith(roomStreamPrefix) && !streams.has(stream)) {
-      streams.add(stream)
-      yield parseRoomStreamName(stream)
+  for (const query of queries) {
+    for await (const { stream, foreign } of readOldEvents(query)) {
+      if (foreign === undefined && stream.startsWith(roomStreamPrefix) && !streams.has(stream)) {
+        streams.add(stream)
+        yield parseRoomStreamName(stream)
+      }
     }
   }
 }

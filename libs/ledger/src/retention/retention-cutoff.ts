@@ -9,6 +9,7 @@ export class RetentionCutoffTracker {
   readonly #days: number
   readonly #mutex = new KeyedMutex()
   #nextRevision = 0
+  #version = 0
   #recorded: string | undefined
   #inferred: string | undefined
 
@@ -25,6 +26,11 @@ export class RetentionCutoffTracker {
   /** @throws StoreUnavailableError */
   refresh(): Promise<void> {
     return this.#mutex.runExclusive('refresh', async () => {
+      // The server may have been restored, so that revisions repeat.
+      if (this.#log.invalidation.listOutdated(this.#version) === 'all') {
+        this.#nextRevision = 0
+      }
+      this.#version = this.#log.invalidation.version
       for await (const event of withoutForeignEvents(this.#log).readStream(erasureJournalStream, { from: this.#nextRevision })) {
         if (event.type !== 'ErasureBegun') {
           this.#addBatch(event)
@@ -36,7 +42,7 @@ export class RetentionCutoffTracker {
 
   #addBatch({ data: { before }, metadata }: RecordedEvent): void {
     if (typeof before !== 'string') {
-      // Releases up to 98f1241 recorded only when a batch ran. Without a period, assume the shortest, which gives the latest possible cutoff.
+      // Releases up to 0.2.0 recorded only when a batch ran. Without a period, assume the shortest, which gives the latest possible cutoff.
       this.#inferred = getRetentionCutoff(String(metadata['recordedAt']), this.#days || 1)
     } else if (before > (this.#recorded ?? '')) {
       this.#recorded = before

@@ -1,6 +1,13 @@
 import type { EventLog } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
-import { countExpiredEvents, createOldEventScanner, findRoomsWithOldLives, planRoomExpiry, readExpiredCallbacks } from './expired-data.js'
+import {
+  countExpiredEvents,
+  createOldEventScanner,
+  findRooms,
+  selectOldLifeEnds,
+  planRoomExpiry,
+  readExpiredCallbacks,
+} from './expired-data.js'
 
 /** The data that is older than a cutoff. Only `RETENTION_SCOPE=all` empties `lives` and `callbacks`. */
 export interface RetentionPreview {
@@ -20,7 +27,7 @@ export const previewRetention = async (log: EventLog, cutoff: string, signal: Ab
   const preview: RetentionPreview = { rooms: { count: 0, events: 0 }, lives: { count: 0, events: 0 }, callbacks: 0, heldRooms: 0 }
   const coverage = await HoldCoverage.load(log)
   const readOldEvents = createOldEventScanner(log, signal)
-  for await (const roomId of findRoomsWithOldLives(readOldEvents, cutoff)) {
+  for await (const roomId of findRooms(readOldEvents, [selectOldLifeEnds(cutoff)])) {
     const expiry = await planRoomExpiry(log, { roomId, cutoff })
     if (expiry && (await coverage.findForRoom(roomId)).length > 0) {
       preview.heldRooms += 1

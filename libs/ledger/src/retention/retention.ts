@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { livesEmptiedEventType } from '#room'
-import { isSharedStore, pauseFor, StoreUnavailableError } from '#store'
+import { livesEmptiedEventType, roomStreamPrefix } from '#room'
+import { isSharedStore, pauseFor } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { isRefusal } from '../refusal.js'
 import type { BatchType, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
@@ -13,20 +13,22 @@ import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import {
   createOldEventScanner,
   expiredOnAirStreamSuffix,
-  findRoomsWithOldLives,
+  findRooms,
   getRetentionCutoff,
   planRoomExpiry,
   readExpiredCallbacks,
+  selectOldLifeEnds,
   toRanges,
   type OldEventReader,
 } from './expired-data.js'
 import { inspectBatches } from './interrupted-batches.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
-import { defaultTakeoverCheckMs, RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
+import { defaultTakeoverCheckMs, type RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
 import { toPages } from '../stored-events/stream-pages.js'
+import { NotSettledError, SettledCheck } from './settled-check.js'
 
-interface RetentionDeps extends RewriteRunnerDeps {
+interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'logger' | 'takeoverCheckMs'> {
   /** The number of days after which data expires. 0 disables retention. */
   readonly days: number
   /**
@@ -56,6 +58,8 @@ type BatchStep = (context: BatchContext) => Promise<void>
 
 const dayMs = 24 * 3_600_000
 const pollIntervalMs = 200
+/** How often a run that is waiting checks whether the ledger has settled. */
+const recheckIntervalMs = 2_000
 const roomsPerBatch = 200
 const callbacksPerBatch = 5_000
 /** Another instance's batch that has emptied nothing counts as abandoned after this long. */
@@ -63,20 +67,26 @@ const maxIdleBatchAgeMs = 5 * 60_000
 /** A batch that may be running on another instance is taken over only after it has emptied nothing for this long. */
 const takeoverQuietMs = 3_000
 
-const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(expiredOnAirStreamSuffix)
+const isEmptiedRoom = (stream: string): boolean =>
+  stream.startsWith(roomStreamPrefix) || (stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(expiredOnAirStreamSuffix))
 
 /**
  * Removes the data that is older than the retention period. The Merkle leaves remain, so every proof stays valid. This service finds the
  * data and divides it into batches, and `RewriteRunner` carries them out.
  */
-export const createRetentionService = (deps: RetentionDeps) => {
+export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunner) => {
   const stopping = new AbortController()
   const { store, stamp, logger, days, scope = 'rooms', roomIndex, takeoverCheckMs = defaultTakeoverCheckMs } = deps
   const { runLogTask = createTaskRunner(store, { planRoomExpiry }), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
   const journal = new ErasureJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
   const mutex = new KeyedMutex()
-  const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
+  const recorder = new ErasureRecorder(store, stamp, livesEmptiedEventType)
+  // The ledger's clock stays ahead for a while after the system clock has been set back.
+  const getTime = (): string => new Date(Math.min(Date.parse(stamp.now()), Date.now())).toISOString()
+  let settledCheck = new SettledCheck(store)
+  /** Why the last run did not complete. The runner retries a failed run, and `recheck` retries a run that is waiting. */
+  let interruption: 'failed' | 'waiting' | undefined
   /** What each batch has emptied since the last log line. It is keyed by batch ID, so that a batch that ends twice counts once. */
   const unloggedBatches = new Map<string, { readonly rooms: number; readonly events: number }>()
   const sumUnlogged = (field: 'rooms' | 'events'): number => unloggedBatches.values().reduce((total, counts) => total + counts[field], 0)
@@ -86,16 +96,17 @@ export const createRetentionService = (deps: RetentionDeps) => {
 
   const toWork = (batch: PendingBatch, step: BatchStep): RewriteWork => ({
     ...batch,
+    recorder,
     requesterId: 'room-ledger',
     rewrite: (job) => step({ store, batch, job }),
     end: async ({ streams, events }) => {
-      unloggedBatches.set(batch.erasureId, { rooms: [...streams].filter(isEmptiedRoom).length, events })
+      unloggedBatches.set(batch.erasureId, { rooms: batch.type === 'RoomsEmptied' ? [...streams].filter(isEmptiedRoom).length : 0, events })
       await journal.endBatch(batch).finally(() => (endedBatches += 1))
     },
   })
 
   const mayRunElsewhere = ({ erasureId, requestedAt }: PendingBatch): boolean =>
-    !runner.getJob(erasureId) && isSharedStore(store) && Date.parse(stamp.now()) - Date.parse(requestedAt) < maxIdleBatchAgeMs
+    !runner.getJob(erasureId) && isSharedStore(store) && Math.abs(Date.parse(stamp.now()) - Date.parse(requestedAt)) < maxIdleBatchAgeMs
 
   /** Waits until the batches have ended, or until no instance has rewritten events for `quietMs`. Returns those that have not ended. */
   const waitForBatches = async (batches: readonly PendingBatch[], quietMs: number): Promise<readonly PendingBatch[]> => {
@@ -122,15 +133,17 @@ export const createRetentionService = (deps: RetentionDeps) => {
     const batches = pending.some(mayRunElsewhere) ? await waitForBatches(pending, Math.min(takeoverQuietMs, takeoverCheckMs)) : pending
     for (const { batch, emptied, recordedCount } of await inspectBatches(store, batches)) {
       const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
-      // Releases up to 2093a91 did not mark their batches as finished, so a batch whose events all have records is complete.
+      // Releases before 0.2.0 did not mark their batches as finished, so a batch whose events all have records is complete.
       if (emptied.length > recordedCount || (emptied.length > 0 && (isOwnBatch || batch.longRoom))) {
         const step: BatchStep = async (context) => {
           emptied.forEach((event) => context.job.addRewritten(event))
           await (batch.longRoom && emptyLongRoom(context, batch.longRoom))
         }
         work.push(toWork(batch, step))
+        interruption ??= 'waiting'
       } else if (emptied.length > 0 || !mayRunElsewhere(batch)) {
         await journal.endBatch(batch)
+        interruption ??= 'waiting'
       }
     }
     return work
@@ -138,6 +151,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
 
   /** The caller must hold the runner's lock. */
   const runBatch = async (type: BatchType, cutoff: string, step: BatchStep, longRoom?: RoomExpiry): Promise<void> => {
+    await settledCheck.assertSettled()
     const erasureId = randomUUID()
     const isNewCutoff = cutoffs.latest !== cutoff
     runner.register(erasureId)
@@ -155,7 +169,8 @@ export const createRetentionService = (deps: RetentionDeps) => {
     const rooms: RoomExpiry[] = []
     for (const roomId of new Set(candidates)) {
       const room = stopping.signal.aborted ? undefined : await runLogTask('planRoomExpiry', { roomId, cutoff })
-      if (room?.isWholeRoom === (type === 'RoomsEmptied') && (await coverage.findForRoom(roomId)).length === 0) {
+      const isInScope = room?.isWholeRoom === (type === 'RoomsEmptied') && (scope === 'all' || room.lives === 0)
+      if (isInScope && (await coverage.findForRoom(roomId)).length === 0) {
         rooms.push(room)
       }
     }
@@ -205,24 +220,19 @@ export const createRetentionService = (deps: RetentionDeps) => {
       if (stopping.signal.aborted) {
         return
       }
-      await runner.withLock(async () => {
-        // A failed erasure may have left a room half renamed. On a shared store, a rename is atomic.
-        if (!isSharedStore(store) && (await journal.listPending()).length > 0) {
-          throw new StoreUnavailableError('An interrupted erasure must finish first')
-        }
-        await run(batch)
-      })
+      await runner.withLock(() => run(batch))
     }
   }
 
   const emptyExpiredData = async (cutoff: string): Promise<void> => {
     await forEachBatch(listDestroyedRooms(cutoff), roomsPerBatch, (roomIds) => emptyRooms('RoomsEmptied', roomIds, cutoff))
+    // An expired room keeps its stream while it has a recent decision, and the room index does not list it.
+    const emptiedInPlace = { types: [livesEmptiedEventType], to: getTime() }
+    const rooms = findRooms(readOldEvents, scope === 'all' ? [emptiedInPlace, selectOldLifeEnds(cutoff)] : [emptiedInPlace])
+    await forEachBatch(rooms, roomsPerBatch, (roomIds) => emptyRooms('EventsEmptied', roomIds, cutoff))
     if (scope !== 'all') {
       return
     }
-    await forEachBatch(findRoomsWithOldLives(readOldEvents, cutoff), roomsPerBatch, (roomIds) =>
-      emptyRooms('EventsEmptied', roomIds, cutoff),
-    )
     await forEachBatch(readExpiredCallbacks(store, cutoff, readOldEvents), callbacksPerBatch, (callbacks) => {
       const streams = Array.from(
         Map.groupBy(callbacks, ({ stream }) => stream),
@@ -232,56 +242,65 @@ export const createRetentionService = (deps: RetentionDeps) => {
     })
   }
 
+  const logRun = (before: string): void => {
+    const [rooms, events] = [sumUnlogged('rooms'), sumUnlogged('events')]
+    loggedRooms += rooms
+    unloggedBatches.clear()
+    logger.info({ before, rooms, events }, `Retention emptied ${events} event(s) from before ${before}, including ${rooms} whole room(s)`)
+  }
+
   const runOnce = (): Promise<void> =>
     mutex.runExclusive('run', async () => {
-      if (days === 0) {
-        return
+      const startedAt = getTime()
+      const cutoff = getRetentionCutoff(startedAt, days)
+      const wasWaiting = interruption === 'waiting'
+      interruption = undefined
+      try {
+        await settledCheck.assertSettled(startedAt)
+        await emptyExpiredData(cutoff)
+        settledCheck.endRun()
+        logRun(cutoff)
+      } catch (error) {
+        if (!(error instanceof NotSettledError)) {
+          interruption = 'failed'
+          throw error
+        }
+        interruption = 'waiting'
+        logger[wasWaiting ? 'debug' : 'info'](`Retention is paused. ${error.message}`)
       }
-      const before = getCutoff()
-      await emptyExpiredData(before)
-      const [rooms, events] = [sumUnlogged('rooms'), sumUnlogged('events')]
-      loggedRooms += rooms
-      unloggedBatches.clear()
-      logger.info({ before, rooms, events }, `Retention emptied ${events} event(s) from before ${before}, including ${rooms} whole room(s)`)
     })
 
-  const runner: RewriteRunner = new RewriteRunner(
-    { ...deps, shutdownSignal: stopping.signal },
-    {
-      failureMessage: 'Could not remove all data older than RETENTION_DAYS',
-      recorder: new ErasureRecorder(store, stamp, livesEmptiedEventType),
-      listUnfinishedIds: async () => (await journal.listPendingBatches()).map(({ erasureId }) => erasureId),
-      loadUnfinished,
-      continueAfterFailure: runOnce,
-      compact: async (compactFiles) => {
-        const batchCount = endedBatches
-        if (batchCount > compactedBatches && !stopping.signal.aborted) {
-          await compactFiles()
-          compactedBatches = batchCount
-        }
-      },
+  runner.addPolicy({
+    listUnfinishedIds: async () => (await journal.listPendingBatches()).map(({ erasureId }) => erasureId),
+    loadUnfinished,
+    continueAfterFailure: async () => (interruption === 'failed' ? runOnce() : undefined),
+    compact: async (compactFiles) => {
+      const batchCount = endedBatches
+      if (batchCount > compactedBatches && !stopping.signal.aborted) {
+        await compactFiles()
+        compactedBatches = batchCount
+      }
     },
-    mutex,
-  )
-  const task = new PeriodicTask({
-    runOnStart: true,
-    intervalMs: dayMs,
-    run: () => runOnce().then(() => runner.compactInBackground()),
-    onError: (error) => runner.scheduleRetry(error),
   })
+  const runAndCompact = async (): Promise<void> => {
+    const batchCount = endedBatches
+    await runOnce()
+    if (endedBatches > batchCount) {
+      runner.compactInBackground()
+    }
+  }
+  const onError = (error: Error): void => runner.scheduleRetry(error)
+  const daily = new PeriodicTask({ runOnStart: true, intervalMs: dayMs, run: runAndCompact, onError })
+  const recheck = new PeriodicTask({ intervalMs: recheckIntervalMs, run: () => interruption === 'waiting' && runAndCompact(), onError })
 
   return {
     /** Returns null if retention is disabled and rooms are stored indefinitely. */
-    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms: loggedRooms + sumUnlogged('rooms') }),
+    status: (): RetentionStatus | null =>
+      days === 0 ? null : { days, before: getRetentionCutoff(getTime(), days), rooms: loggedRooms + sumUnlogged('rooms') },
     /** Returns the latest cutoff at which any instance or release has emptied data, or undefined if none has. It does not read the store. */
     expiredBefore: (): string | undefined => cutoffs.latest,
     /** Updates `expiredBefore` with the work of other instances. @throws StoreUnavailableError */
     refresh: (): Promise<void> => cutoffs.refresh(),
-    /** Finishes the batches that a crash has interrupted. Call this before serving queries. @throws StoreUnavailableError */
-    resume: async (): Promise<void> => {
-      await cutoffs.refresh()
-      await runner.resume()
-    },
     /** Waits for the batches that any instance is running now, because they may not have seen a new hold. @throws StoreUnavailableError */
     waitForRunningBatches: async (): Promise<void> => {
       const stalled = await waitForBatches(await journal.listPendingBatches(), takeoverCheckMs)
@@ -291,14 +310,19 @@ export const createRetentionService = (deps: RetentionDeps) => {
         runner.compactInBackground()
       }
     },
-    mutex,
-    /** Finishes the interrupted batches. The caller must hold the rewrite lock of `mutex`. @throws StoreUnavailableError */
-    finishBatches: (): Promise<void> => runner.finishUnfinished(),
-    start: (): void => task.start(),
+    /** @param check Default: a check that knows only what the store says. */
+    start: (check = settledCheck): void => {
+      settledCheck = check
+      if (days > 0) {
+        daily.start()
+        recheck.start()
+      }
+    },
     /** Waits for the current batch to finish or stop. It does not wait for compaction, which can take much longer. */
     stop: async (): Promise<void> => {
       stopping.abort()
-      void task.stop()
+      void daily.stop()
+      void recheck.stop()
       await mutex.runExclusive('run', async () => undefined)
     },
   }

@@ -4,6 +4,7 @@ import {
   StoreUnavailableError,
   isForeignEvent,
   withoutForeignEvents,
+  type EventLog,
   type EventReplacement,
   type JsonObject,
   type EventStore,
@@ -39,6 +40,24 @@ const toPending = (event: RecordedEvent, request: JsonObject): PendingErasure =>
   ...toEntry(event),
   alias: `erased:${event.revision + 1}`,
 })
+
+const readUnfinishedEntries = async (log: EventLog): Promise<readonly RecordedEvent[]> => {
+  const ownLog = withoutForeignEvents(log)
+  const entries = await Array.fromAsync(ownLog.readStream(erasureJournalStream))
+  const finishedIds = new Set(await Array.fromAsync(ownLog.readStream(finishedBatchesStream), ({ data }) => data['erasureId']))
+  return entries.filter(({ type, data }) =>
+    type === 'ErasureBegun' ? 'encrypted' in data || 'account' in data : !finishedIds.has(data['erasureId']),
+  )
+}
+
+/** Lists the erasures and retention batches that any instance has begun and not finished. @throws StoreUnavailableError */
+export const listUnfinishedRewrites = async (
+  log: EventLog,
+): Promise<readonly { readonly erasureId: string; readonly kind: 'erasure' | 'retention' }[]> =>
+  (await readUnfinishedEntries(log)).map(({ type, data }) => ({
+    erasureId: String(data['erasureId']),
+    kind: type === 'ErasureBegun' ? 'erasure' : 'retention',
+  }))
 
 /**
  * The write-ahead journal that lets any instance resume an erasure or a retention batch after a failure or a crash. Every method can throw
@@ -105,18 +124,14 @@ export class ErasureJournal {
   async beginBatch(erasureId: string, type: BatchType, before: string, longRoom?: RoomExpiry): Promise<PendingBatch> {
     const encrypted = longRoom && (await loadJournalCipher(this.#store)).encrypt(longRoom)
     const position = await this.#append(erasureJournalStream, type, { erasureId, before, ...(encrypted && { encrypted }) })
-    return { erasureId, position, requestedAt: this.#now(), longRoom }
+    return { type, erasureId, position, requestedAt: this.#now(), longRoom }
   }
 
   /** Returns the retention batches that are not marked as finished, oldest first. */
   async listPendingBatches(): Promise<readonly PendingBatch[]> {
-    const entries = await this.#read()
-    const finished = withoutForeignEvents(this.#store).readStream(finishedBatchesStream)
-    const finishedIds = new Set(await Array.fromAsync(finished, ({ data }) => data['erasureId']))
-    const pending = entries.filter(
-      (event) => !isForeignEvent(event) && event.type !== 'ErasureBegun' && !finishedIds.has(event.data['erasureId']),
-    )
+    const pending = (await readUnfinishedEntries(this.#store)).filter(({ type }) => type !== 'ErasureBegun')
     return Array.fromAsync(pending, async (event) => ({
+      type: event.type as BatchType,
       ...toEntry(event),
       longRoom: (await this.#decrypt(event)) as RoomExpiry | undefined,
     }))
@@ -127,7 +142,7 @@ export class ErasureJournal {
     const deadline = performance.now() + timeoutMs
     for (;;) {
       await this.#store.syncRewrites?.()
-      const isIdle = (await this.listPending()).length === 0 && (await this.listPendingBatches()).length === 0
+      const isIdle = (await readUnfinishedEntries(this.#store)).length === 0
       if (isIdle || performance.now() >= deadline) {
         return isIdle
       }

@@ -40,7 +40,7 @@ export interface ExpiredEvents {
 /** What retention removes from one room. */
 export interface RoomExpiry {
   readonly roomId: string
-  /** False if the room ID is still in use, so that only earlier broadcasts have expired. */
+  /** True if the room's last broadcast expires, so that the room is no longer found. */
   readonly isWholeRoom: boolean
   /** The number of earlier broadcasts that have expired, or 0 for a whole room. */
   readonly lives: number
@@ -55,10 +55,11 @@ export interface JournalEntry {
   readonly requestedAt: string
 }
 
-/** A `RoomsEmptied` batch moves whole rooms to new streams. An `EventsEmptied` batch leaves the events in their streams. */
+/** A `RoomsEmptied` batch ends whole rooms. An `EventsEmptied` batch empties any other expired events. */
 export type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
 export interface PendingBatch extends JournalEntry {
+  readonly type: BatchType
   /** Set if the batch empties a room that takes several writes. Half a room cannot be planned again, so the plan is in the journal. */
   readonly longRoom?: RoomExpiry | undefined
 }
@@ -75,7 +76,7 @@ export interface ErasureRequest extends ErasureSubject {
 export interface ErasureRequestWithCounts extends ErasureRequest {
   /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
   readonly mentionCounts?: MentionCounts
-  /** Undefined if the erasure was started by a release up to 98f1241. */
+  /** Undefined if the erasure was started by a release up to 0.2.0. */
   readonly plannedCounts?: ErasureCounts
 }
 

@@ -23,8 +23,6 @@ export interface RewriteJobDeps {
   readonly stamp: EnvelopeContext
   /** The read-model databases. Data must be removed from them as well as from the log. */
   readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
-  /** Called whenever stored events may have been rewritten. Caches do not need it, because they observe `store.invalidation`. */
-  readonly onRewritten: () => void
   /** Stops a long job between two pages, and ends the background retries. */
   readonly shutdownSignal?: AbortSignal
 }
@@ -42,6 +40,7 @@ export class RewriteJob {
   readonly #waiting = { streams: new Set<string>(), ids: new Map<string, string>(), positions: new Set<bigint>() }
   /** A room that this attempt has begun to change is finished even if a hold arrives, so that no room is left in two halves. */
   readonly #startedRooms = new Set<string>()
+  #locks = new DisposableStack()
   #needsRebuild: boolean
   #lastMarker = -1n
   #stopAt: number | undefined
@@ -90,6 +89,16 @@ export class RewriteJob {
     this.#startedRooms.add(roomId)
   }
 
+  /** Delays appends to a stream that moves. The lock outlasts a failed attempt, because an append to half a stream would leave a gap. */
+  lockStream(stream: string): void {
+    this.#locks.use(this.#deps.store.lockStream?.(stream))
+  }
+
+  releaseLocks(): void {
+    this.#locks.dispose()
+    this.#locks = new DisposableStack()
+  }
+
   /**
    * Writes one page of replacements. A stream that moves must be complete within the page.
    * @param computePage Called again if the events change before they are written.
@@ -135,9 +144,9 @@ export class RewriteJob {
   }
 
   async updateReadModels(): Promise<void> {
-    const { derivedFiles, onRewritten } = this.#deps
+    const { derivedFiles } = this.#deps
     const summary = { streams: [...this.#waiting.streams], ids: [...this.#waiting.ids], positions: [...this.#waiting.positions] }
-    await Promise.all(derivedFiles.map((file) => (this.#needsRebuild ? file.rebuild() : file.rewrite(summary)))).finally(onRewritten)
+    await Promise.all(derivedFiles.map((file) => (this.#needsRebuild ? file.rebuild() : file.rewrite(summary))))
     this.#needsRebuild = false
     this.#waiting.streams.clear()
     this.#waiting.ids.clear()

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, withForeignEvents } from '#store'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { JournalEntry } from './journal-entries.js'
 import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
@@ -19,6 +19,7 @@ export interface RewriteRunnerDeps extends RewriteJobDeps {
 export interface RewriteWork extends Pick<JournalEntry, 'erasureId' | 'position'> {
   /** The credential that the erasure records name. */
   readonly requesterId: string
+  readonly recorder: ErasureRecorder
   /** Passes the remaining replacements to the job, and registers the events that earlier attempts have rewritten. */
   rewrite(job: RewriteJob): Promise<void>
   /** Marks the work as finished in the journal. */
@@ -27,9 +28,6 @@ export interface RewriteWork extends Pick<JournalEntry, 'erasureId' | 'position'
 
 /** What differs between erasure and retention. */
 export interface RewritePolicy {
-  /** Logged when an attempt fails. */
-  readonly failureMessage: string
-  readonly recorder: ErasureRecorder
   /** Lists the IDs of the unfinished work of all instances, without searching the log. */
   listUnfinishedIds(): Promise<readonly string[]>
   /** Prepares the unfinished work for another attempt. */
@@ -43,23 +41,26 @@ export interface RewritePolicy {
 /**
  * Runs erasures and retention batches (docs/adr/021-erasure.md). Every step is safe to repeat, so a retry, the next startup, and another
  * instance all resume in the same way: they run the journal's unfinished work again.
+ *
+ * A process has one runner. Jobs write back events that they have read, so two at once could undo each other's work.
  */
 export class RewriteRunner {
   readonly #deps: RewriteRunnerDeps
-  readonly #policy: RewritePolicy
-  readonly #mutex: KeyedMutex
+  readonly #policies: RewritePolicy[] = []
+  readonly #mutex = new KeyedMutex()
   readonly #backoff: Backoff
   /** The unfinished jobs that this process has worked on, by erasure ID. */
   readonly #jobs = new Map<string, RewriteJob>()
   #isWatching = false
   #retryTimer: NodeJS.Timeout | undefined
 
-  /** @param mutex Shared by erasure and retention. Both write back events that they have read, so one could undo the other's work. */
-  constructor(deps: RewriteRunnerDeps, policy: RewritePolicy, mutex = new KeyedMutex()) {
-    this.#deps = deps
-    this.#policy = policy
+  constructor(deps: RewriteRunnerDeps) {
+    this.#deps = { ...deps, store: withForeignEvents(deps.store) }
     this.#backoff = new Backoff(deps.retryPolicy ?? defaultRetryPolicy)
-    this.#mutex = mutex
+  }
+
+  addPolicy(policy: RewritePolicy): void {
+    this.#policies.push(policy)
   }
 
   getJob(erasureId: string): RewriteJob | undefined {
@@ -83,7 +84,8 @@ export class RewriteRunner {
     try {
       // 1. Replace the events.
       job.beginAttempt(work.position)
-      await work.rewrite(job).finally(this.#deps.onRewritten)
+      await work.rewrite(job)
+      job.releaseLocks()
 
       // 2. Update the read models. This comes before the records, because subscribers reread the events as soon as they receive one.
       job.phase = 'indexing'
@@ -91,7 +93,7 @@ export class RewriteRunner {
 
       // 3. Append the records that prove the changes.
       job.phase = 'recording'
-      const counts = await this.#policy.recorder.record(job, { erasureId, requesterId, isResumed })
+      const counts = await work.recorder.record(job, { erasureId, requesterId, isResumed })
 
       // 4. Close the journal entry.
       await work.end(counts, job)
@@ -104,9 +106,12 @@ export class RewriteRunner {
   /** The caller must hold the lock. @throws StoreUnavailableError */
   async finishUnfinished(): Promise<void> {
     await this.#deps.store.syncRewrites?.()
-    for (const work of await this.#policy.loadUnfinished()) {
-      await this.run(work, { isResumed: true })
+    for (const policy of this.#policies) {
+      for (const work of await policy.loadUnfinished()) {
+        await this.run(work, { isResumed: true })
+      }
     }
+    this.#jobs.forEach((job) => job.releaseLocks())
     this.#jobs.clear()
   }
 
@@ -121,7 +126,7 @@ export class RewriteRunner {
   }
 
   compactInBackground(): void {
-    this.#compact().catch((error: unknown) => this.scheduleRetry(error))
+    Promise.all(this.#policies.map((policy) => this.#compact(policy))).catch((error: unknown) => this.scheduleRetry(error))
   }
 
   waitForCompaction(): Promise<void> {
@@ -134,7 +139,10 @@ export class RewriteRunner {
       return
     }
     const delayMs = this.#backoff.next()
-    logger.error({ err: markErrorAsSensitive(failure) }, `${this.#policy.failureMessage}. Retrying in ${delayMs / 1000} s`)
+    logger.error(
+      { err: markErrorAsSensitive(failure) },
+      `Could not complete an erasure or a retention run. Retrying in ${delayMs / 1000} s`,
+    )
     this.#retryTimer = setTimeout(() => {
       this.#retryTimer = undefined
       if (!shutdownSignal?.aborted) {
@@ -143,7 +151,7 @@ export class RewriteRunner {
     }, delayMs).unref()
   }
 
-  #compact(): Promise<void> {
+  #compact(policy: RewritePolicy): Promise<void> {
     const { store, derivedFiles } = this.#deps
     // Compact one file at a time, because each checks the free disk space only for itself.
     const compactFiles = async (): Promise<void> => {
@@ -156,14 +164,14 @@ export class RewriteRunner {
         await store.compact?.()
       }
     }
-    return this.#mutex.runExclusive('compact', () => this.#policy.compact(compactFiles))
+    return this.#mutex.runExclusive('compact', () => policy.compact(compactFiles))
   }
 
   async #retry(): Promise<void> {
     try {
       await this.withLock(() => this.finishUnfinished())
-      await this.#policy.continueAfterFailure()
-      await this.#compact()
+      // A retention run that is long, or fails again, must not keep an erasure from finishing.
+      await Promise.all(this.#policies.map((policy) => policy.continueAfterFailure().then(() => this.#compact(policy))))
       this.#backoff.reset()
     } catch (error) {
       this.scheduleRetry(error)
@@ -177,7 +185,9 @@ export class RewriteRunner {
     const check = new PeriodicTask({
       intervalMs: takeoverCheckMs,
       run: async () => {
-        const current = { lastRewrite: await store.syncRewrites!(), ids: await this.#policy.listUnfinishedIds() }
+        const lastRewrite = await store.syncRewrites!()
+        const ids = await Promise.all(this.#policies.map((policy) => policy.listUnfinishedIds()))
+        const current = { lastRewrite, ids: ids.flat() }
         const isStalled = current.lastRewrite === previous.lastRewrite && current.ids.some((id) => previous.ids.includes(id))
         previous = current
         if (isStalled) {

@@ -252,6 +252,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       )
       return { breaker: breaker.state(), queues, inFlight, configurationFault: faults.last(), lastFailure }
     },
+    getClockReading: transport.getClockReading,
     /** Aborts the calls in flight. These and all later calls return the outcome `unknown` with the cause `shutdown`. */
     cutOff: (): void => shutdownController.abort(shutdownAbortReason),
     /** Closes the connections after the calls in flight have finished. */

@@ -5,6 +5,12 @@ export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }
 
+/**
+ * A response's `Date` in Unix milliseconds, with the value of `performance.now()` on arrival. If the local clock is months ahead, no response
+ * arrives, because the vendor's certificate appears to have expired.
+ */
+export type VendorClockReading = { readonly time: number; readonly readAt: number } | 'certificate-expired'
+
 /** The abort reason that distinguishes a shutdown from a timeout. */
 export const shutdownAbortReason = Symbol('shutdown')
 
@@ -26,7 +32,10 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy
   // Import undici lazily, because worker threads and CLI commands load this file even if they never call the vendor.
   const poolPromise = import('#outbound').then(({ createDispatcher }) => createDispatcher(proxy, options))
   const headers = { 'content-type': 'application/json', accept: 'application/json' }
+  let clockReading: VendorClockReading | undefined
   return {
+    /** Returns what the latest request revealed about the vendor's clock. */
+    getClockReading: (): VendorClockReading | undefined => clockReading,
     /** @param signal Aborts the request on timeout or shutdown, even while the response body is being read. */
     post: async (path: string, body: string, signal: AbortSignal): Promise<HttpResult> => {
       let status: number | undefined
@@ -34,10 +43,15 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy
         const pool = await poolPromise
         const response = await pool.request({ origin, method: 'POST', path: prefix + path, headers, body, signal })
         status = response.statusCode
+        const time = Date.parse(String(response.headers['date']))
+        clockReading = Number.isNaN(time) ? undefined : { time, readAt: performance.now() }
         // Always consume the body, or the connection cannot be reused.
         const bytes = await response.body.bytes()
         return status === 200 ? { ok: true, body: bytes } : { ok: false, cause: `http-${status}`, body: bytes }
       } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'CERT_HAS_EXPIRED') {
+          clockReading = 'certificate-expired'
+        }
         if (signal.aborted) {
           return { ok: false, cause: signal.reason === shutdownAbortReason ? 'shutdown' : 'timeout' }
         }

@@ -1,0 +1,16 @@
+import { Module } from '@nestjs/common'
+import { AuditModule } from '../audit/audit.module.js'
+import { ErasureModule } from '../erasure/erasure.module.js'
+import { HealthModule } from '../health/health.module.js'
+import { ClockCheck } from './clock-check.service.js'
+import { RetentionControl } from './retention-control.service.js'
+import { RetentionController } from './retention.controller.js'
+
+/** Decides when retention may run. `ErasureModule` provides the job that it runs. */
+@Module({
+  imports: [AuditModule, ErasureModule, HealthModule],
+  controllers: [RetentionController],
+  providers: [ClockCheck, RetentionControl],
+  exports: [RetentionControl],
+})
+export class RetentionModule {}

@@ -1,0 +1,43 @@
+import { copyFile, mkdir, readdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { callProgram } from '../../support/call-program.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { buildTestSettings } from '../../support/test-settings.js'
+import { createWorld, eventually } from '../../support/world.js'
+
+it('pauses retention when the store has lost events, until an administrator resumes it', async () => {
+  const world = await createWorld()
+  onTestFinished(() => world.close())
+  const { directory } = world
+  const [file, snapshot] = [join(directory, 'room-ledger.db'), join(directory, 'snapshot')]
+  const sink = { AUDIT_CHECKPOINT_SINK: join(directory, 'sink') }
+  const settings = { ...sink, RETENTION_DAYS: '30' }
+  const post = (path: string, body = {}) => world.api('post', path).send({ reason: 'Case 7', ...body })
+  const readStatus = async () => (await world.api('get', '/v1/status').expect(200)).body.retention
+  const longAgo = Date.now() - 40 * 24 * 3_600_000
+  for (const roomId of ['held', 'free']) {
+    await sendCallbacks(world, buildCreateCallback(roomId, 'ann', longAgo), buildDestroyCallback(roomId, longAgo + 1_000))
+  }
+  await mkdir(sink.AUDIT_CHECKPOINT_SINK)
+  await world.restart(sink, () => copyFile(file, snapshot))
+  await post('/v1/legal-holds', { roomId: 'held' }).expect(201)
+  await world.restart(settings, async () => {
+    for (const name of (await readdir(directory)).filter((each) => each.startsWith('room-ledger.db'))) {
+      await rm(join(directory, name))
+    }
+    await copyFile(snapshot, file)
+  })
+
+  await post('/v1/audit/restores').expect(201)
+  await world.restart(settings)
+  expect(await readStatus()).toMatchObject({ rooms: 0, pauseCause: 'events-lost' })
+  const doctor = await callProgram(['doctor'], { ...buildTestSettings(directory, world.sandbox.url), ...settings }, directory)
+  expect(doctor.stdout).toMatch(/fix +retention +is paused.*retention\/resume/)
+
+  await post('/v1/legal-holds', { roomId: 'held' }).expect(201)
+  await post('/v1/retention/resume', { reason: '' }).expect(400)
+  await post('/v1/retention/resume').expect(200, { paused: null })
+  await eventually(async () => (await readStatus()).rooms === 1)
+  await world.api('get', '/v1/rooms/held').expect(200)
+})
