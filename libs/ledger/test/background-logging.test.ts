@@ -12,6 +12,7 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
     throw new TypeError('room is not iterable')
   }
   const reconciler = createReconciler({
+    findGaps: () => [],
     store: createMemoryStore(),
     roomMutex: { runExclusive: failInReconciler },
     live: { inBackground: () => ({}) },

@@ -2,6 +2,7 @@ import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
 import { createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
+import { Coverage } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { SeatReconciler } from '#ledger/on-air'
 import { maxQueueMs, type LiveEngineClient } from '#live-engine'
@@ -37,6 +38,7 @@ export const reconciliationProviders: Provider[] = [
       SEAT_CHECK,
       CALLBACK_RECEIVER,
       Inbox,
+      Coverage,
     ],
     useFactory: (
       settings: Settings,
@@ -51,6 +53,7 @@ export const reconciliationProviders: Provider[] = [
       seatCheck: SeatCheck | undefined,
       receiver: CallbackReceiver,
       inbox: Inbox,
+      coverage: Coverage,
     ) => {
       const reconciler = createReconciler({
         store,
@@ -61,6 +64,7 @@ export const reconciliationProviders: Provider[] = [
         now: clock.now,
         isImporting: importMark.isImporting,
         hasBacklog: () => inbox.hasBacklog,
+        findGaps: (span) => coverage.findGaps(span),
         confirmationTimeoutMs: settings.confirmationTimeoutMs,
         // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,

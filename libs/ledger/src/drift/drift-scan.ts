@@ -53,8 +53,8 @@ const defaultPauses = {
   held: 1_000,
 }
 /**
- * The scan rate, in rooms per second, while an administrator is waiting for results. It is also the limit when the scan speeds up tenfold
- * to confirm missing rooms. For example, a configured rate of 2 rises to 20, but a rate of 50 rises only to 100.
+ * The scan rate, in rooms per second, while an administrator is waiting for results. It is also the limit when the scan speeds up tenfold.
+ * For example, a configured rate of 2 rises to 20, but a rate of 50 rises only to 100.
  */
 const maxBoostedRate = 100
 /** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
@@ -80,6 +80,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   let lastBackoffAt = 0
   let roundStartedAt: number | undefined
   let roundMs: number | undefined
+  let hurriedRounds = 0
 
   const msUntil = (at: number): number => Math.max(0, at - performance.now())
 
@@ -148,6 +149,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     // Wait for the pending room checks before ending the current scan.
     await Promise.all(inFlight)
     deletionGuard.endRound()
+    hurriedRounds = Math.max(0, hurriedRounds - 1)
     if (roundStartedAt !== undefined) {
       roundMs = performance.now() - roundStartedAt
       await pauseFor(msUntil(roundStartedAt + pauses.round), signal)
@@ -155,12 +157,12 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     roundStartedAt = performance.now()
   }
 
-  /** Returns the number of rooms to check per second. The rate increases while missing rooms are being confirmed. */
+  /** Returns the number of rooms to check per second. The rate increases after a coverage gap, and while missing rooms are being confirmed. */
   const currentRate = (): number => {
     if (deletionGuard.isAdministratorWaiting()) {
       return Math.max(deps.rate, maxBoostedRate)
     }
-    if (deletionGuard.hasUnconfirmedRooms()) {
+    if (hurriedRounds > 0 || deletionGuard.hasUnconfirmedRooms()) {
       return Math.max(deps.rate, Math.min(10 * deps.rate, maxBoostedRate))
     }
     return deps.rate
@@ -214,6 +216,10 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       if (deps.rate > 0) {
         scan.start()
       }
+    },
+    /** Speeds up the rest of this scan and all of the next, so that every active room is checked soon. */
+    hurry: (): void => {
+      hurriedRounds = 2
     },
     /** Stops the scan and waits for pending room checks to finish. */
     stop: async (): Promise<void> => {

@@ -4,6 +4,7 @@ import type { EventStore } from '#store'
 import { createMassDeletionGuard } from '../drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../drift/drift-hold.js'
 import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
+import { GapRecovery, type GapRecoveryDeps } from '../drift/gap-recovery.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
 import type { SeatCheck } from './seat-check.js'
 import { createOperationReconciler } from './operation-reconciler.js'
@@ -15,11 +16,11 @@ const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 export const maxQuietMs = 3_000
 
-export interface ReconcilerDeps extends RoomReconciliationDeps {
+export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<GapRecoveryDeps, 'findGaps'> {
   readonly store: EventStore
-  readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom'>
+  readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom' | 'status'>
   readonly isImporting: () => Promise<boolean>
-  /** Returns true while callbacks wait in the inbox. Both jobs pause until they are recorded. */
+  /** Returns true while callbacks wait in the inbox. All jobs pause until they are recorded. */
   readonly hasBacklog?: () => boolean
   /** How long to wait for a callback to confirm an operation, in milliseconds. */
   readonly confirmationTimeoutMs: number
@@ -34,8 +35,8 @@ export interface ReconcilerDeps extends RoomReconciliationDeps {
 }
 
 /**
- * Runs the two background jobs that query the vendor. The operation reconciler resolves unconfirmed operations, and the drift scan finds
- * changes that callbacks missed.
+ * Runs the background jobs that query the vendor. The operation reconciler resolves unconfirmed operations, the drift scan finds
+ * changes that callbacks missed, and the gap recovery finds the rooms that a coverage gap hid.
  */
 export const createReconciler = (deps: ReconcilerDeps) => {
   const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
@@ -58,12 +59,13 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     onError: (err, roomId) =>
       logger.error({ roomId, err }, `Could not reconcile ${roomId ? `the operations of room ${roomId}` : 'pending operations'}`),
   })
+  const quietMs = Math.min(confirmationTimeoutMs, maxQuietMs)
   const driftScan = createDriftScan({
     ...backgroundDeps,
     rate: reconcileRate,
     isBeingReconciled: operationReconciler.isReconciling,
     deletionGuard,
-    quietMs: Math.min(confirmationTimeoutMs, maxQuietMs),
+    quietMs,
     onCheck: (result, roomId, found) => {
       const types = found.map(({ type }) => type)
       onCheck(result, types)
@@ -73,6 +75,15 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     },
     onError: (err) => logger.error({ err }, 'The drift scan failed'),
   })
+  const gapRecovery = new GapRecovery({
+    ...backgroundDeps,
+    quietMs,
+    mayRecordAsGone: deletionGuard.mayRecordAsGone,
+    isReady: async () => roomIndex.status().caughtUp && !(await deps.isImporting()) && !(await deletionGuard.isHeld()),
+    hurryDriftScan: driftScan.hurry,
+    onAdopted: (roomId) => logger.info({ roomId }, `Adopted room ${roomId}, which was created during a coverage gap`),
+    onError: (err) => logger.error({ err }, 'The search for rooms that were created during a coverage gap failed'),
+  })
   return {
     driftHold,
     scheduleReconcile: operationReconciler.scheduleReconcile,
@@ -80,8 +91,11 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     start: (): void => {
       operationReconciler.start()
       driftScan.start()
+      if (reconcileRate > 0) {
+        gapRecovery.start()
+      }
     },
-    stop: async (): Promise<void> => void (await Promise.all([operationReconciler.stop(), driftScan.stop()])),
+    stop: async (): Promise<void> => void (await Promise.all([operationReconciler.stop(), driftScan.stop(), gapRecovery.stop()])),
   }
 }
 export type Reconciler = ReturnType<typeof createReconciler>
