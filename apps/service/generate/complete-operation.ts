@@ -59,7 +59,10 @@ export const enrichOpenApiOperation = (
   if (schema && completeness) {
     addCompletenessFields(schema, completeness, named)
   }
-  const commonHeaders = completeness?.canExpire ? ['Ledger-Expired-Before'] : []
+  const commonHeaders = [
+    ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
+    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps'] : []),
+  ]
   const buildContent = (status: number) => ({
     ...(schema && {
       [mediaType]: {
@@ -79,7 +82,9 @@ export const enrichOpenApiOperation = (
       ? (['not-found'] as const)
       : []),
     ...(requestBody ? (['payload-too-large', 'unsupported-media-type'] as const) : []),
-    ...(parameterNames.has('minPosition') || completeness?.readsIndex ? (['not-caught-up'] as const) : []),
+    ...(parameterNames.has('minPosition') || completeness?.readsIndex || completeness?.content === 'file'
+      ? (['not-caught-up'] as const)
+      : []),
     'invalid-request',
     'not-ready',
     'overloaded',

@@ -13,6 +13,27 @@ export const expiredBeforeSchema = {
   description: 'Present if the request covers time that retention has emptied. Data from before this time may be missing.',
 }
 
+export const inboxBacklogSchema = {
+  type: 'integer',
+  description: 'Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.',
+}
+
+const coverageSchemas = {
+  coverageGaps: {
+    type: 'object',
+    description: 'Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps.',
+    properties: {
+      count: { type: 'integer' },
+      seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
+    },
+    required: ['count', 'seconds'],
+  },
+  onlyBriefRestarts: {
+    type: 'boolean',
+    description: 'Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`.',
+  },
+}
+
 /** Adds the fields that `enforceCompleteness` can append to a response. The schema is modified in place. */
 export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRules, named: Readonly<Record<string, JsonSchema>>): void => {
   const { properties } = named[String(schema['$ref']).split('/').at(-1)!] ?? schema
@@ -20,5 +41,7 @@ export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRul
     properties as object,
     rules.readsIndex && { indexLag: indexLagSchema },
     rules.canExpire && { expiredBefore: expiredBeforeSchema },
+    rules.dependsOnInbox && { inboxBacklog: inboxBacklogSchema },
+    rules.coveragePeriod && coverageSchemas,
   )
 }

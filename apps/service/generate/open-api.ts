@@ -7,7 +7,7 @@ import { AppModule } from '../src/app.module.js'
 import { findCompletenessRules } from '../src/completeness/route-rules.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
 import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
-import { expiredBeforeSchema } from './completeness.js'
+import { expiredBeforeSchema, inboxBacklogSchema } from './completeness.js'
 import { responseHeaders, tagDescriptions } from './operations.js'
 import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
 
@@ -119,6 +119,7 @@ const problem: JsonSchema = {
     instance: { ...text, format: 'uri-reference' },
     requestId: { ...text, description: "The same ID as in the `X-Request-Id` header and in the service's log." },
     expiredBefore: expiredBeforeSchema,
+    inboxBacklog: inboxBacklogSchema,
     errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
     holdIds: { type: 'array', items: text, description: 'The legal holds that prevent an erasure.' },

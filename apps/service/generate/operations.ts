@@ -40,6 +40,11 @@ export const responseHeaders = {
     schema: text,
     example: '2025-12-26T17:29:16.000Z',
   },
+  'Ledger-Coverage-Gaps': {
+    description: 'The number of coverage gaps in the requested period, if there are any. Callbacks may have been missed during them.',
+    schema: { type: 'integer' },
+    example: 1,
+  },
   'Preference-Applied': { description: 'The preferences in `Prefer` that were honored.', schema: text, example: 'wait=10' },
   'Retry-After': { required: true, description: 'The number of seconds to wait before retrying.', schema: { type: 'integer' }, example: 1 },
   'Set-Cookie': {

@@ -11,6 +11,7 @@ interface Refusals {
   'bad-cursor': object
   'bad-position': object
   'not-caught-up': object
+  'inbox-backlog': object
   'reason-required': object
   'idempotency-key-reused': object
   'not-in-quarantine': { readonly eventId: string }

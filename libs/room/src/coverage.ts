@@ -9,7 +9,7 @@ export interface CoverageGap {
   readonly to: string | null
   readonly cause: CoverageCause
   /** Present if the gap began with an orderly shutdown. */
-  readonly cleanStop?: true
+  readonly cleanStop?: boolean
 }
 
 /** The period `[from, to)`. Either end may be infinite. */
@@ -86,7 +86,7 @@ export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[]
     }))
   // A restore also loses the reports of its period, which does not mean that nothing was running.
   const notRunning = findUncoveredSpans([...listAcceptingSpans(records), ...restored])
-  return [...notRunning, ...restored, ...rejecting, ...mergeSpans(silent)].sort(
+  return [...notRunning, ...restored, ...rejecting, ...mergeSpans(silent)].toSorted(
     (a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'),
   )
 }
@@ -144,5 +144,20 @@ export const toCoverageGap = (span: GapSpan): CoverageGap => ({
 /** Returns true for a clean restart of under a minute. Texts for people leave these out. */
 export const isBriefRestart = ({ from, to, cleanStop }: CoverageGap | GapSpan): boolean =>
   cleanStop === true && toMs(to) - toMs(from) < briefRestartMs
+
+/** Leaves out the brief restarts, except one that contains the time that the reader asked about. */
+export const selectNotableGaps = (gaps: readonly GapSpan[], at = -Infinity): readonly GapSpan[] =>
+  gaps.filter((gap) => !isBriefRestart(gap) || (gap.from <= at && at < gap.to))
+
+/** Returns how many seconds of a period lie in at least one gap, rounded up. `gaps` must be ordered by their start. */
+export const sumGapSeconds = (gaps: readonly TimeSpan[], period: TimeSpan): number => {
+  let totalMs = 0
+  let countedUntil = period.from
+  for (const { from, to } of gaps) {
+    totalMs += Math.max(0, Math.min(to, period.to) - Math.max(from, countedUntil))
+    countedUntil = Math.max(countedUntil, to)
+  }
+  return Math.ceil(totalMs / 1000)
+}
 
 const toMs = (time: string | number | null): number => (typeof time === 'string' ? Date.parse(time) : (time ?? Infinity))

@@ -166,13 +166,31 @@ describe('while the room index is being rebuilt', () => {
   })
 
   it('marks a result even if the index catches up before the response is sent', async () => {
-    const { roomIndex, release } = await restartWithout(ROOM_INDEX)
-    const { sumBroadcasts } = roomIndex
-    vi.spyOn(roomIndex, 'sumBroadcasts').mockImplementationOnce((...args) => sumBroadcasts(...args).finally(release))
+    const { roomIndex } = await restartWithout(ROOM_INDEX)
+    const { listBroadcasts } = roomIndex
+    vi.spyOn(roomIndex, 'listBroadcasts').mockImplementationOnce((...args) => {
+      const page = listBroadcasts(...args)
+      vi.spyOn(roomIndex, 'status').mockReturnValue({ position: 1_000_000n, caughtUp: true })
+      return page
+    })
 
-    const { body } = await world.api('get', '/v1/broadcasts/summary').expect(200)
+    const { body } = await world.api('get', '/v1/broadcasts').expect(200)
 
     expect(body).toMatchObject({ items: [], indexLag: expect.any(Number) })
+  })
+
+  it('withholds counts, summaries, and series, and serves a waiting request once the index is complete', async () => {
+    const { release } = await restartWithout(ROOM_INDEX)
+    const totals = [
+      ...['rooms', 'operations', 'broadcasts', 'owner-changes'].map((list) => `${list}?count=true`),
+      'broadcasts/summary',
+      `broadcasts/series?step=hour&from=${start}&to=${start + 120_000}`,
+    ]
+    await Promise.all(totals.map((path) => world.api('get', `/v1/${path}`).expect(503).expect('Retry-After', '1')))
+
+    const [{ body }] = await Promise.all([world.api('get', '/v1/rooms?count=true').expect(200), release()])
+
+    expect(body.total).toBe(1)
   })
 
   it('does not confirm a cached page that was marked, and keeps the length of a HEAD response correct', async () => {

@@ -44,7 +44,7 @@ describe('room-ledger serve', () => {
       const fetchSummary = () => fetch(`${url}/v1/broadcasts/summary?${lastWeek}`, { headers: { Authorization: `Bearer ${apiKey}` } })
       const { items } = await eventually(
         async () => (await (await fetchSummary()).json()) as { items: unknown[]; indexLag?: number },
-        (summary) => summary.indexLag === undefined,
+        (summary) => 'items' in summary && summary.indexLag === undefined,
       )
       expect(items).toMatchObject([{ key: 'maya', broadcasts: 4, seconds: 380 * 60, viewers: 3601, uncertain: 0 }])
 

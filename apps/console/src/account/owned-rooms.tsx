@@ -19,7 +19,11 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const [isTransferring, setTransferring] = useState(false)
   const [operations, setOperations] = useState<readonly Schemas['Operation'][]>([])
   const init = { params: { query: { owner: account, status: 'live', limit: 500 } } } as const
-  const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, { ...paginationOptions, refetchInterval: 3_000 })
+  const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
+    ...paginationOptions,
+    refetchInterval: 3_000,
+    meta: { skipsGaps: true },
+  })
   const loadMore = useLoadMore(query)
   const owned = (query.data ? flattenPages(query.data) : []).filter(({ owners }) => owners.at(-1)?.account === account)
   // Derive the selection from the current list, so that a room whose owner has changed since it was selected is not transferred.

@@ -55,6 +55,9 @@ export const toProblem = (error: unknown): Problem => {
   return { type: '', title: '', status: 0, detail: '', instance: '', requestId: '' }
 }
 
+/** Returns whether the service withheld a result until its index has caught up. */
+export const isNotCaughtUp = (error: unknown): boolean => toProblem(error).type.endsWith('/not-caught-up')
+
 const onError = (error: unknown): void => {
   if (toProblem(error).status === 401) {
     void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })

@@ -2,6 +2,9 @@
 interface Marks {
   readonly indexLag?: number
   readonly expiredBefore?: string
+  readonly inboxBacklog?: number
+  readonly coverageGaps?: { readonly count: number; readonly seconds: number }
+  readonly onlyBriefRestarts?: boolean
   readonly total?: number
 }
 
@@ -19,6 +22,15 @@ export const hasIndexLag = (data: unknown): boolean => listResponses(data).some(
 /** Returns the retention cutoff, if a query's data reaches into time that retention has emptied. */
 export const findExpiredBefore = (data: unknown): string | undefined =>
   listResponses(data).find(({ expiredBefore }) => expiredBefore)?.expiredBefore
+
+/** Returns the number of callbacks that a query's data lacks, because they waited in the inbox. */
+export const countInboxBacklog = (data: unknown): number => Math.max(0, ...listResponses(data).map(({ inboxBacklog = 0 }) => inboxBacklog))
+
+/** Returns for how many seconds of a query's period callbacks may have been missed, or 0 if there were only brief restarts. */
+export const countGapSeconds = (data: unknown): number => {
+  const { coverageGaps, onlyBriefRestarts } = listResponses(data)[0] ?? {}
+  return coverageGaps && !onlyBriefRestarts ? coverageGaps.seconds : 0
+}
 
 /** Returns the `total` of a list that was requested with `count=true`, or undefined unless that total is exact. */
 export const getExactTotal = (data: unknown): number | undefined => (hasIndexLag(data) ? undefined : listResponses(data)[0]?.total)

@@ -107,7 +107,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
             {totals.length > 1 && (
               <>
                 <h3 className="divided">{texts.perDay}</h3>
-                <BarChart bars={totals.map(toBar)} formatTick={texts.hours} />
+                <BarChart bars={totals.map(toBar)} period={{ from: period.from, to: period.endOfDates }} formatTick={texts.hours} />
                 <details>
                   <summary>{showAsTable}</summary>
                   <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatDate} pageSize={31} isComplete />

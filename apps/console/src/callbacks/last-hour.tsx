@@ -59,7 +59,7 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
           {texts.lastReceived}: <Time at={recent[0]?.at} />
         </p>
       </div>
-      <BarChart bars={bars} formatTick={String} />
+      <BarChart bars={bars} period={{ from: lastHour[0]!.at, to: new Date((current + 1) * minuteMs).toISOString() }} formatTick={String} />
       {lastHour.some(isSlow) && <p className="unsure small">{texts.slowLegend(slowMs / 1000)}</p>}
       <details>
         <summary>{showAsTable}</summary>

@@ -1,3 +1,5 @@
+import { GapLegend, GapShading, useGapBands, type ChartPeriod } from './coverage-gaps.js'
+
 export interface Bar {
   readonly key: string
   readonly value: number
@@ -16,8 +18,15 @@ const roundUpAxis = (value: number): number => {
   return Math.max(step, Math.ceil(value / step) * step)
 }
 
-/** A bar chart. It is hidden from screen readers, so callers should also show the data as a table. */
-export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; readonly formatTick: (value: number) => string }) => {
+interface BarChartProps {
+  readonly bars: readonly Bar[]
+  readonly period: ChartPeriod
+  readonly formatTick: (value: number) => string
+}
+
+/** A bar chart over time. It is hidden from screen readers, so callers should also show the data as a table. */
+export const BarChart = ({ bars, period, formatTick }: BarChartProps) => {
+  const gapBands = useGapBands(period)
   const axisMax = roundUpAxis(Math.max(...bars.map(({ value }) => value)))
   const labelStep = Math.ceil(bars.length / maxLabels)
   return (
@@ -27,13 +36,18 @@ export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; 
           <span key={tick}>{formatTick(tick)}</span>
         ))}
       </div>
-      <ol className="bars">
-        {bars.map(({ key, value, tooltip, isHighlighted }) => (
-          <li key={key} title={tooltip}>
-            {value > 0 && <i className={isHighlighted ? 'warn' : undefined} style={{ height: `max(2px, ${(100 * value) / axisMax}%)` }} />}
-          </li>
-        ))}
-      </ol>
+      <div className="plot">
+        <ol className="bars">
+          {bars.map(({ key, value, tooltip, isHighlighted }) => (
+            <li key={key} title={tooltip}>
+              {value > 0 && (
+                <i className={isHighlighted ? 'warn' : undefined} style={{ height: `max(2px, ${(100 * value) / axisMax}%)` }} />
+              )}
+            </li>
+          ))}
+        </ol>
+        <GapShading bands={gapBands} />
+      </div>
       <div className="x-axis">
         {bars.map(({ key, label }, index) => (
           <span key={key} className={Math.floor(index / labelStep) % 2 === 1 ? undefined : 'minor'}>
@@ -41,6 +55,7 @@ export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; 
           </span>
         ))}
       </div>
+      <GapLegend bands={gapBands} />
     </div>
   )
 }

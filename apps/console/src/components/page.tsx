@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
-import { canRetry, ForeignResponseError, toProblem } from '../api/client.js'
+import { canRetry, isNotCaughtUp, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
@@ -171,6 +171,8 @@ export const TextLines = ({ lines, className = 'line' }: { readonly lines: reado
 interface Query<Data> {
   readonly data: Data | undefined
   readonly error: unknown
+  /** The error of the last attempt, also while the query is being retried. */
+  readonly failureReason?: unknown
   /** When `data` was fetched, in Unix milliseconds. */
   readonly dataUpdatedAt?: number
   readonly refetch: () => unknown
@@ -188,7 +190,7 @@ export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryRe
   const { data, error, dataUpdatedAt, refetch } = query
   const { states: texts, completeness } = useUiStrings()
   const formatTime = useTimeFormat()
-  if (hasIndexLag(data) && !showsIncomplete) {
+  if ((hasIndexLag(data) && !showsIncomplete) || isNotCaughtUp(query.failureReason)) {
     return <EmptyState title={completeness.waiting} />
   }
   return (

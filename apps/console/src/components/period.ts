@@ -17,6 +17,8 @@ export interface Period {
   readonly to: string
   /** The end of the last day, which can be in the future. Use it for a list that should include new items. */
   readonly end: string
+  /** The end of the last day in `dates`. */
+  readonly endOfDates: string
   readonly today: string
   /** The reference date. For a calendar period, the period is the one that contains this date. */
   readonly date: string
@@ -91,6 +93,7 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
     from: parseTime(first, zone)!,
     to: end < now.toISOString() ? end : now.toISOString(),
     end,
+    endOfDates: next <= today ? end : parseTime(addDays(today, 1), zone)!,
     today,
     date: selectedDate,
     lastDate: addDays(next, -1),

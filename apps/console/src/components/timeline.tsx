@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react'
 import { Time, useTimeFormat } from '../preferences/preferences.js'
+import { GapLegend, GapShading, useGapBands } from './coverage-gaps.js'
 import { getAccountColorStyle } from './inline.js'
 
 /** A period on a timeline. The times are in RFC 3339 format. */
@@ -46,6 +47,7 @@ const mergeCloseSpans = (spans: readonly TimelineSpan[], minGapMs: number): read
 /** Draws periods as bars in labeled lanes. Every bar has a minimum width, so even the shortest period stays visible. */
 export const Timeline = ({ label, from, to, lanes }: TimelineProps) => {
   const formatTime = useTimeFormat()
+  const gapBands = useGapBands({ from, to })
   const lengthMs = Math.max(1, Date.parse(to) - Date.parse(from))
   const toPercent = (at: string): number => (100 * (Date.parse(at) - Date.parse(from))) / lengthMs
   return (
@@ -66,11 +68,13 @@ export const Timeline = ({ label, from, to, lanes }: TimelineProps) => {
                   }}
                 />
               ))}
+              <GapShading bands={gapBands} />
             </span>
             <span className="note">{note}</span>
           </li>
         ))}
       </ol>
+      <GapLegend bands={gapBands} />
       <figcaption className="apart">
         <Time at={from} />
         <Time at={to} />

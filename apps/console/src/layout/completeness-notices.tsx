@@ -1,8 +1,8 @@
 import { notifyManager, type Query } from '@tanstack/react-query'
 import { useEffect, useSyncExternalStore } from 'react'
-import { queryClient, toProblem } from '../api/client.js'
-import { findExpiredBefore, hasIndexLag } from '../api/completeness.js'
-import { Button, Notice } from '../components/page.js'
+import { isNotCaughtUp, queryClient, toProblem } from '../api/client.js'
+import { countGapSeconds, countInboxBacklog, findExpiredBefore, hasIndexLag } from '../api/completeness.js'
+import { Button, Notice, TextLines } from '../components/page.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 const retryIntervalMs = 3_000
@@ -13,12 +13,17 @@ const subscribe = (onChange: () => void) => queryClient.getQueryCache().subscrib
 const listPageQueries = (): readonly Query[] =>
   queryClient.getQueryCache().findAll({ type: 'active', predicate: ({ meta }) => !meta?.['skipsNotices'] })
 
-const isIncomplete = ({ state }: Query): boolean => hasIndexLag(state.data)
-const isPageIncomplete = (): boolean => listPageQueries().some(isIncomplete)
-const findCutoff = (): string | undefined =>
-  listPageQueries()
-    .map(({ state }) => findExpiredBefore(state.data ?? toProblem(state.error)))
-    .find(Boolean)
+const getResponse = ({ state }: Query): unknown => state.data ?? toProblem(state.error)
+const isIndexBehind = ({ state }: Query): boolean => hasIndexLag(state.data) || isNotCaughtUp(state.fetchFailureReason)
+/** Unlike a coverage gap or expiry, these reasons pass, so the query is worth repeating. */
+const isIncomplete = (query: Query): boolean => isIndexBehind(query) || countInboxBacklog(getResponse(query)) > 0
+
+const isPageBehind = (): boolean => listPageQueries().some(isIndexBehind)
+const findBacklog = (): number => Math.max(0, ...listPageQueries().map(getResponse).map(countInboxBacklog))
+const findCutoff = (): string | undefined => listPageQueries().map(getResponse).map(findExpiredBefore).find(Boolean)
+/** A query about the present has no period, so its response counts every gap in the ledger. Such a query sets `skipsGaps`. */
+const findGapSeconds = (): number =>
+  Math.max(0, ...listPageQueries().map(({ meta, state }) => (meta?.['skipsGaps'] ? 0 : countGapSeconds(state.data))))
 
 /** The access log records audit requests as the user's own, so only the user repeats them. */
 const needsAutomaticRetry = (query: Query): boolean => isIncomplete(query) && !String(query.queryKey[1]).startsWith('/v1/audit/')
@@ -26,25 +31,31 @@ const needsAutomaticRetry = (query: Query): boolean => isIncomplete(query) && !S
 const refetch = (predicate: (query: Query) => boolean): void =>
   void queryClient.refetchQueries({ type: 'active', predicate }, { cancelRefetch: false })
 
-/** Warns if any response on the page is incomplete. It observes the query cache, so a page needs no code of its own for this. */
+/** Says in one notice why the page may be incomplete. It observes the query cache, so a page needs no code of its own for this. */
 export const CompletenessNotices = () => {
-  const { completeness: texts, states } = useUiStrings()
+  const { completeness: texts, states, duration } = useUiStrings()
   const formatTime = useTimeFormat()
-  const isIndexBehind = useSyncExternalStore(subscribe, isPageIncomplete)
+  const isBehind = useSyncExternalStore(subscribe, isPageBehind)
+  const backlog = useSyncExternalStore(subscribe, findBacklog)
+  const gapSeconds = useSyncExternalStore(subscribe, findGapSeconds)
   const cutoff = useSyncExternalStore(subscribe, findCutoff)
   useEffect(() => {
     const timer = setInterval(() => refetch(needsAutomaticRetry), retryIntervalMs)
     return () => clearInterval(timer)
   }, [])
+  const reasons = [
+    isBehind && texts.indexBehindDetail,
+    backlog > 0 && texts.backlog(backlog),
+    gapSeconds > 0 && texts.gaps(duration(gapSeconds)),
+    cutoff !== undefined && texts.expired(formatTime(cutoff)),
+  ].filter((reason) => reason !== false)
+  if (reasons.length === 0) {
+    return null
+  }
   return (
-    <>
-      {isIndexBehind && (
-        <Notice role="alert" tone="warn" title={texts.indexBehind}>
-          {texts.indexBehindDetail}
-          <Button label={states.retry} onClick={() => refetch(isIncomplete)} />
-        </Notice>
-      )}
-      {cutoff && <Notice title={texts.expired(formatTime(cutoff))} />}
-    </>
+    <Notice {...(isBehind && { role: 'alert' })} tone="info" title={isBehind ? texts.indexBehind : texts.title}>
+      <TextLines lines={reasons} />
+      {(isBehind || backlog > 0) && <Button label={states.retry} onClick={() => refetch(isIncomplete)} />}
+    </Notice>
   )
 }

@@ -53,7 +53,7 @@ export const OpenRoomsChart = () => {
               <p className="quiet small">
                 {peak.peakOpen === 0 ? broadcasts.empty : texts.peakSummary(peak.peakOpen, formatStep(peak.start))}
               </p>
-              <BarChart bars={bars} formatTick={formatNumber} />
+              <BarChart bars={bars} period={{ from, to: end }} formatTick={formatNumber} />
               <details>
                 <summary>{showAsTable}</summary>
                 <Table

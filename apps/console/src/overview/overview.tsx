@@ -6,7 +6,6 @@ import { useHasScope } from '../api/session.js'
 import { fetchMostSeriousAnomalies } from '../audit/anomalies-by-severity.js'
 import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/open-anomalies.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
-import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
 import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
 import { markName, Sentence } from '../components/sentence.js'
@@ -33,7 +32,12 @@ export const OverviewPage = () => {
   const [openedAt] = useState(Date.now)
   const weekAgo = new Date(openedAt - weekMs).toISOString()
   const failureFilter = { status: 'rejected', since: weekAgo } as const
-  const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
+  const live = api.useQuery(
+    'get',
+    '/v1/broadcasts',
+    { params: { query: { status: 'live', limit: rowsPerList, count: true } } },
+    { ...polling, meta: { skipsGaps: true } },
+  )
   const failures = api.useQuery(
     'get',
     '/v1/operations',
@@ -45,7 +49,6 @@ export const OverviewPage = () => {
   const failuresLink = { to: '/operations', search: failureFilter } as const
   return (
     <Page title={layout.overview} description={texts.description}>
-      <InboxNotice />
       <SigningStoppedAlert />
       <ul className="stats">
         <Stat {...liveLink} label={texts.liveNow} value={formatCount(live.data)} detail={texts.liveDetail} />

@@ -1,9 +1,10 @@
 import type { TimeInterval, OwnerLookupResult, TimeBounds } from '#room'
+import { describeDoubts, type LookupDoubts } from './coverage-sentence.js'
 import type { TimeFormatter } from './time-formatter.js'
 
 export type Language = 'en' | 'zh'
 
-interface OwnerLookup {
+interface OwnerLookup extends LookupDoubts {
   readonly roomId: string
   /** The point in time to describe. Defaults to now. */
   readonly at?: string | undefined
@@ -15,18 +16,28 @@ interface OwnerLookup {
 
 type IntervalEnd = Pick<TimeInterval, 'until' | 'untilWithin'>
 
-/** Describes who owned a room, in one or two sentences. If an owner change went unreported, the text says so instead of guessing. */
+/** Describes who owned a room. If an owner change went unreported, or may have been missed, the text says so instead of guessing. */
 export const describeOwner = (
   ownership: OwnerLookupResult,
   lookup: OwnerLookup,
   formatTime: TimeFormatter,
   language: Language = 'en',
 ): string => {
+  const doubts = describeDoubts(lookup, formatTime).map((sentence) => sentence[language])
+  return [describeRecordedOwner(ownership, lookup, formatTime, language), ...doubts].join(language === 'zh' ? '' : ' ')
+}
+
+const describeRecordedOwner = (
+  ownership: OwnerLookupResult,
+  lookup: OwnerLookup,
+  formatTime: TimeFormatter,
+  language: Language,
+): string => {
   const { at = '', knownAt, expiredBefore } = lookup
   // The room's first remaining event is not its creation if retention has emptied earlier broadcasts.
   const mayHaveExpired = ownership.is === 'unheard' && expiredBefore !== undefined && (ownership.from === undefined || at < expiredBefore)
   if (mayHaveExpired) {
-    const sentence = describeOwner({ ...ownership, created: false }, { ...lookup, expiredBefore: undefined }, formatTime, language)
+    const sentence = describeRecordedOwner({ ...ownership, created: false }, { ...lookup, expiredBefore: undefined }, formatTime, language)
     return language === 'zh'
       ? `${sentence}${formatTime(expiredBefore)} 之前的记录可能已按保留期限清除。`
       : `${sentence} Records from before ${formatTime(expiredBefore)} may have expired under the retention policy.`
@@ -39,7 +50,11 @@ export const describeOwner = (
   return knownAt === undefined ? sentence.charAt(0).toUpperCase() + sentence.slice(1) : `As known at ${formatTime(knownAt)}: ${sentence}`
 }
 
-const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+const describeInEnglish = (
+  ownership: OwnerLookupResult,
+  { roomId, at, knownAt, inboxBacklog }: OwnerLookup,
+  formatTime: TimeFormatter,
+): string => {
   const formatBounds = ({ after, by }: TimeBounds): string =>
     after === null ? `by ${formatTime(by)}` : `between ${formatTime(after)} and ${formatTime(by)}`
   const formatStart = ({ since, sinceWithin }: TimeInterval): string => {
@@ -63,7 +78,7 @@ const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }
       if (untilWithin) {
         return `${opening}, from ${start} until ${untilWithin.after === null ? `${formatTime(untilWithin.by)} at the latest` : `some time ${formatBounds(untilWithin)}`}.`
       }
-      return at === undefined || knownAt !== undefined
+      return at === undefined || knownAt !== undefined || inboxBacklog !== undefined
         ? `${opening}, since ${start}.`
         : `${opening}, who has owned it since ${start} and still does.`
     }
@@ -97,7 +112,11 @@ const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }
   }
 }
 
-const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+const describeInChinese = (
+  ownership: OwnerLookupResult,
+  { roomId, at, knownAt, inboxBacklog }: OwnerLookup,
+  formatTime: TimeFormatter,
+): string => {
   const formatBounds = ({ after, by }: TimeBounds): string =>
     after === null ? `${formatTime(by)} 之前` : `${formatTime(after)} 与 ${formatTime(by)} 之间`
   const formatStart = ({ since, sinceWithin }: TimeInterval): string => {
@@ -117,7 +136,7 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
       if (end !== undefined) {
         return `${opening}，止于 ${end}。`
       }
-      return knownAt === undefined ? `${opening}，至今仍是房主。` : `${opening}。`
+      return knownAt === undefined && inboxBacklog === undefined ? `${opening}，至今仍是房主。` : `${opening}。`
     }
     case 'uncertain':
       return ownership.firstHeard

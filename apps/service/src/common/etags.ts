@@ -18,15 +18,19 @@ export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSo
   return `"${revision}.p${suffix}"`
 }
 
+/** Gives a room's `ETag` another suffix while the response reports an inbox backlog. `If-Match` ignores the suffix. */
+export const markRoomEtag = (etag: string, { inboxBacklog }: CompletenessMarks = {}): string =>
+  inboxBacklog === undefined ? etag : etag.replace(/(\.p[\da-f]+)?"$/, `.p${hash('sha256', etag + inboxBacklog).slice(0, 8)}"`)
+
 const hashPage = memoizeByObject((page: SerializedJson<unknown>) => hash('sha256', page.text))
 
 /**
  * Returns the `ETag` for one page of a list. It is a hash of the page content, so changes to rooms on other pages do not affect it.
  * It cannot be used with `If-Match`.
  */
-export const listEtag = (page: SerializedJson<unknown>, { indexLag, expiredBefore }: CompletenessMarks = {}): string => {
-  const isMarked = indexLag !== undefined || expiredBefore !== undefined
-  const digest = isMarked ? hash('sha256', `${hashPage(page)} ${indexLag} ${expiredBefore}`) : hashPage(page)
+export const listEtag = (page: SerializedJson<unknown>, marks: CompletenessMarks = {}): string => {
+  const markFields = JSON.stringify(marks)
+  const digest = markFields === '{}' ? hashPage(page) : hash('sha256', hashPage(page) + markFields)
   return `"list.${digest.slice(0, 24)}"`
 }
 

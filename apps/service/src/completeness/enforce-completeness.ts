@@ -1,18 +1,19 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler, preHandlerAsyncHookHandler } from 'fastify'
 import type { RetentionService } from '#ledger'
-import { assertIndexComplete, expiredBeforeHeader } from '../common/completeness.js'
+import { assertIndexComplete, coverageGapsHeader, expiredBeforeHeader, type CompletenessMarks } from '../common/completeness.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
-import { findCompletenessRules, reachesBefore, type CompletenessRules, type RawQuery } from './route-rules.js'
+import { findCoverageMarks, type CoverageMarkDeps } from './coverage-marks.js'
+import { findCompletenessRules, findResponseContent, reachesBefore, type CompletenessRules, type RawQuery } from './route-rules.js'
 
-export interface CompletenessDeps {
+export interface CompletenessDeps extends CoverageMarkDeps {
   readonly readConsistency: ReadConsistencyService
   readonly retention: Pick<RetentionService, 'expiredBefore'>
 }
 
 /**
- * Makes every query response complete, marked as incomplete, or a 503. Before the handler runs, the request waits for the room index.
- * Afterward, a JSON response gets `indexLag` and `expiredBefore` where they apply. `route-rules.ts` says which routes are covered.
+ * Makes every query response complete, marked as incomplete, or a 503. Before the handler runs, the request waits for the data it needs.
+ * Afterward, a JSON response gets the `CompletenessMarks` that apply. `route-rules.ts` says which routes are covered.
  */
 export const enforceCompleteness = (fastify: FastifyInstance, deps: CompletenessDeps): void => {
   fastify.decorateRequest('getCompletenessMarks')
@@ -28,7 +29,8 @@ export const enforceCompleteness = (fastify: FastifyInstance, deps: Completeness
   })
 }
 
-const createHooks = (route: string, rules: CompletenessRules, { readConsistency, retention }: CompletenessDeps) => {
+const createHooks = (route: string, rules: CompletenessRules, deps: CompletenessDeps) => {
+  const { readConsistency, retention } = deps
   const findExpiredBefore = (request: FastifyRequest, { statusCode }: FastifyReply): string | undefined => {
     const cutoff = rules.canExpire ? retention.expiredBefore() : undefined
     // A record that was not found may have expired.
@@ -36,57 +38,72 @@ const createHooks = (route: string, rules: CompletenessRules, { readConsistency,
     return cutoff !== undefined && reachesBefore(cutoff, route, request.query as RawQuery, isCurrentByDefault) ? cutoff : undefined
   }
 
-  const preHandler: preHandlerHookHandler = (request, reply, done) => {
-    const proceed = (getIndexLag?: () => number | undefined): void => {
-      request.getCompletenessMarks = () => ({ indexLag: getIndexLag?.(), expiredBefore: findExpiredBefore(request, reply) })
-      // Streamed responses bypass `onSend`.
-      setExpiryHeader(reply, findExpiredBefore(request, reply))
-      done()
-    }
-    if (!rules.readsIndex) {
-      return proceed()
-    }
-    const { minPosition, format } = request.query as RawQuery
-    readConsistency
-      .beginIndexRead({ minPosition: minPosition?.toString(), mustBeComplete: format === 'csv' })
-      .then(unwrapOrThrow)
-      .then(({ getLag }) => proceed(getLag), done)
+  const preHandler: preHandlerAsyncHookHandler = async (request, reply) => {
+    const query = request.query as RawQuery
+    const content = findResponseContent(rules, query)
+    const minPosition = query['minPosition']?.toString()
+    const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition }))
+    const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
+    const coverageMarks = await findCoverageMarks(request, rules, deps)
+    request.getCompletenessMarks = () => ({
+      indexLag: read.getLag(),
+      expiredBefore: findExpiredBefore(request, reply),
+      inboxBacklog,
+      ...coverageMarks,
+    })
+    // Streamed responses bypass `onSend`.
+    setMarkHeaders(reply, request.getCompletenessMarks())
   }
 
-  const onSend: onSendHookHandler = (request, reply, payload, done) => done(null, markPayload(request, reply, payload))
+  const onSend: onSendHookHandler = (request, reply, payload, done) => {
+    const marks = request.getCompletenessMarks?.() ?? {}
+    const isTotal = findResponseContent(rules, request.query as RawQuery) === 'totals'
+    const isJson = String(reply.getHeader('Content-Type')).startsWith('application/json')
+    // A rebuild may have started during the request.
+    if (reply.statusCode === 200 && (!isJson || (isTotal && readConsistency.isIndexRebuilding))) {
+      assertIndexComplete(request)
+    }
+    setMarkHeaders(reply, marks)
+    if (reply.statusCode === 404) {
+      return done(null, markNotFound(payload, marks))
+    }
+    done(null, reply.statusCode === 200 && isJson ? markJson(payload, marks) : payload)
+  }
   return { preHandler, onSend }
 }
 
-const setExpiryHeader = (reply: FastifyReply, expiredBefore: string | undefined): void => {
-  if (expiredBefore === undefined) {
+const setMarkHeaders = (reply: FastifyReply, { expiredBefore, coverageGaps }: CompletenessMarks): void => {
+  setExposedHeader(reply, expiredBeforeHeader, expiredBefore)
+  setExposedHeader(reply, coverageGapsHeader, coverageGaps?.count.toString())
+}
+
+const setExposedHeader = (reply: FastifyReply, name: string, value: string | undefined): void => {
+  if (value === undefined) {
     return
   }
   // A page on another origin can read only the headers that CORS exposes.
   const exposedHeaders = reply.getHeader('Access-Control-Expose-Headers')
-  if (exposedHeaders !== undefined && !reply.hasHeader(expiredBeforeHeader)) {
-    void reply.header('Access-Control-Expose-Headers', `${String(exposedHeaders)}, ${expiredBeforeHeader}`)
+  if (exposedHeaders !== undefined && !reply.hasHeader(name)) {
+    void reply.header('Access-Control-Expose-Headers', `${String(exposedHeaders)}, ${name}`)
   }
-  void reply.header(expiredBeforeHeader, expiredBefore)
+  void reply.header(name, value)
 }
 
-const markPayload = (request: FastifyRequest, reply: FastifyReply, payload: unknown): unknown => {
-  const { indexLag, expiredBefore } = request.getCompletenessMarks?.() ?? {}
-  if (indexLag === undefined && expiredBefore === undefined) {
+/** Every response is a non-empty object. The fields are appended to its JSON, because many pages are cached in serialized form. */
+const markJson = (payload: unknown, marks: CompletenessMarks): unknown => {
+  const fields = JSON.stringify(marks)
+  return fields === '{}' ? payload : `${String(payload).slice(0, -1)},${fields.slice(1)}`
+}
+
+const markNotFound = (payload: unknown, { expiredBefore, inboxBacklog }: CompletenessMarks): unknown => {
+  if (expiredBefore === undefined && inboxBacklog === undefined) {
     return payload
   }
-  setExpiryHeader(reply, expiredBefore)
-  if (reply.statusCode === 404 && expiredBefore !== undefined) {
-    const problem = JSON.parse(String(payload)) as { readonly detail: string }
-    const detail = `${problem.detail} Records from before ${expiredBefore} may have expired under the retention policy.`
-    return JSON.stringify({ ...problem, detail, expiredBefore })
-  }
-  if (reply.statusCode !== 200) {
-    return payload
-  }
-  if (!String(reply.getHeader('Content-Type')).startsWith('application/json')) {
-    assertIndexComplete(request)
-    return payload
-  }
-  // Every response is a non-empty object. The fields are appended to its JSON, because many pages are cached in serialized form.
-  return `${String(payload).slice(0, -1)},${JSON.stringify({ indexLag, expiredBefore }).slice(1)}`
+  const problem = JSON.parse(String(payload)) as { readonly detail: string }
+  const sentences = [
+    problem.detail,
+    expiredBefore && `Records from before ${expiredBefore} may have expired under the retention policy.`,
+    inboxBacklog && 'The callbacks in the inbox are not recorded yet.',
+  ]
+  return JSON.stringify({ ...problem, detail: sentences.filter(Boolean).join(' '), expiredBefore, inboxBacklog })
 }

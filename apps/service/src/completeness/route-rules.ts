@@ -1,4 +1,5 @@
 import { parseTime, parseTimeOrDate } from '../common/dto/parse-time.js'
+import type { ResponseContent } from '../infrastructure/read-consistency.service.js'
 
 /** The reasons why the response of a GET route can be incomplete. */
 export interface CompletenessRules {
@@ -8,9 +9,15 @@ export interface CompletenessRules {
   readonly canExpire: boolean
   /** Without a time parameter, the response describes only the present. */
   readonly isCurrentByDefault: boolean
+  /** The response lacks the callbacks that wait in the inbox. */
+  readonly dependsOnInbox: boolean
+  /** What the route returns if the request has neither `format` nor `count`. */
+  readonly content: ResponseContent
+  /** Set if the response reports coverage gaps: those between `from` and `to`, of a room's trail, or of an owner lookup. */
+  readonly coveragePeriod: 'range' | 'trail' | 'lookup' | undefined
 }
 
-// Both rules apply to every GET route under /v1 that is not exempted here, so a new route cannot be silently incomplete.
+// Index lag, expiry, and the inbox apply to every GET route under /v1 that is not exempted here, so no new route is silently incomplete.
 // In a path, `{}` is a parameter, and a trailing `/*` matches the path and everything below it.
 
 /** Routes that read neither the room index nor data that expires. `/v1/status` reports the state of both in its own fields. */
@@ -53,6 +60,28 @@ const monitoringPaths = ['/v1/audit/anomalies/open', '/v1/callbacks/*', '/v1/dri
 
 const singleRecordPaths = ['/v1/audit/events/{}', '/v1/audit/owner', '/v1/operations/{}', '/v1/rooms/{}']
 
+const contentByPath: Readonly<Record<string, ResponseContent>> = {
+  '/v1/audit/anomalies/open': 'totals',
+  '/v1/audit/evidence': 'file',
+  '/v1/audit/export': 'file',
+  '/v1/audit/report': 'file',
+  '/v1/broadcasts/series': 'totals',
+  '/v1/broadcasts/summary': 'totals',
+}
+
+const coveragePeriodByPath: Readonly<Record<string, CompletenessRules['coveragePeriod']>> = {
+  '/v1/audit/evidence': 'range',
+  '/v1/audit/export': 'range',
+  '/v1/audit/owner': 'lookup',
+  '/v1/audit/owner-changes': 'range',
+  '/v1/audit/report': 'trail',
+  '/v1/broadcasts': 'range',
+  '/v1/broadcasts/series': 'range',
+  '/v1/broadcasts/summary': 'range',
+  '/v1/owner-changes': 'range',
+  '/v1/rooms/{}/owners': 'trail',
+}
+
 /** Returns the rules for a GET route, or undefined if it is always complete. `route` is in Fastify's or OpenAPI's notation. */
 export const findCompletenessRules = (route: string): CompletenessRules | undefined => {
   const path = route.replaceAll(/:\w+|\{\w+\}/g, '{}')
@@ -61,14 +90,31 @@ export const findCompletenessRules = (route: string): CompletenessRules | undefi
   if (!path.startsWith('/v1/') || isOneOf(unrelatedPaths)) {
     return undefined
   }
-  return { readsIndex: !isOneOf(eventLogPaths), canExpire: !isOneOf(monitoringPaths), isCurrentByDefault: isOneOf(singleRecordPaths) }
+  return {
+    readsIndex: !isOneOf(eventLogPaths),
+    canExpire: !isOneOf(monitoringPaths),
+    isCurrentByDefault: isOneOf(singleRecordPaths),
+    // The feed delivers the waiting callbacks after its cursor, so its reader misses nothing.
+    dependsOnInbox: !isOneOf([...monitoringPaths, '/v1/events/*']),
+    content: contentByPath[path] ?? 'records',
+    coveragePeriod: coveragePeriodByPath[path],
+  }
 }
 
 export type RawQuery = Readonly<Record<string, unknown>>
 
+export const readQueryTime = (query: RawQuery, name: string): string | null => parseTimeOrDate(String(query[name]), query['zone'])
+
+export const findResponseContent = ({ content }: CompletenessRules, { format, count }: RawQuery): ResponseContent => {
+  if (format === 'csv') {
+    return 'file'
+  }
+  return count === 'true' ? 'totals' : content
+}
+
 /** Returns true if a request covers any time before `cutoff`. */
 export const reachesBefore = (cutoff: string, route: string, query: RawQuery, isCurrentByDefault: boolean): boolean => {
-  const readTime = (name: string): string | null => parseTimeOrDate(String(query[name]), query['zone'])
+  const readTime = (name: string): string | null => readQueryTime(query, name)
   if (route.startsWith('/v1/events')) {
     // A cursor says nothing about time, and its reader has already received the events before it.
     const after = String(query['lastEventId'] ?? query['after'] ?? 'start')

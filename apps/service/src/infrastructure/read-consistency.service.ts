@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
-import { CallbackIntake } from '#ledger/inbox'
+import { CallbackIntake, Inbox } from '#ledger/inbox'
 import { withTimeout } from '#platform'
 import type { EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
@@ -20,8 +20,23 @@ export interface RecordedUntil {
   readonly recordedUntil?: string
 }
 
-/** One request's use of the room index. */
-export interface IndexRead {
+/**
+ * How much a response may lack.
+ * - `records` are served at once, and marked if they are incomplete.
+ * - `totals` wait for a rebuild of the index, because a dashboard shows the number without its mark.
+ * - A `file` cannot carry a mark, so it waits for the inbox and for every event in the log.
+ */
+export type ResponseContent = 'records' | 'totals' | 'file'
+
+export interface ReadOptions {
+  readonly readsIndex: boolean
+  readonly content: ResponseContent
+  readonly minPosition: string | undefined
+}
+
+/** What one request's data lacks. */
+export interface ReadShortfall {
+  readonly inboxBacklog: number | undefined
   /** Returns how far the data that has been read so far may be behind the log, or undefined if it is complete. */
   readonly getLag: () => number | undefined
 }
@@ -39,6 +54,7 @@ export class ReadConsistencyService {
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly intake: CallbackIntake,
+    private readonly inbox: Inbox,
   ) {
     this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex })
   }
@@ -53,38 +69,48 @@ export class ReadConsistencyService {
     return this.waitForPosition('roomIndex', minPosition)
   }
 
+  /** True while the room index has not reached the end of the log since it was opened or reset. */
+  get isIndexRebuilding(): boolean {
+    return !this.roomIndex.status().caughtUp
+  }
+
   /**
-   * Waits for the room index, and measures its lag. The lag is measured before the query, because an index that catches up during the query
-   * does not make the result complete.
-   * @param options.mustBeComplete Waits for this instance's inbox and for every event in the log, or returns an error result.
+   * Waits for the data that a response needs, and measures what is still missing. It measures before the query, because an index or an inbox
+   * that catches up during the query does not make the result complete.
    */
-  async beginIndexRead(options: {
-    readonly minPosition: string | undefined
-    readonly mustBeComplete: boolean
-  }): Promise<IndexRead | Refusal> {
+  async beginRead({ readsIndex, content, minPosition }: ReadOptions): Promise<ReadShortfall | Refusal> {
+    const deadline = performance.now() + maxCatchUpWaitMs
+    const isFile = content === 'file'
+    if (isFile && !(await this.waitForInbox())) {
+      return { refused: 'inbox-backlog' }
+    }
+    const inboxBacklog = isFile ? undefined : this.inbox.backlog.waiting || undefined
+    if (!readsIndex) {
+      return { inboxBacklog, getLag: () => undefined }
+    }
     const lastWrittenPosition = this.ledger.lastWrittenPosition()
-    const refusal = await this.waitForIndex(options.minPosition)
+    const refusal = await this.waitForIndex(minPosition)
     if (refusal) {
       return refusal
     }
-    if (options.mustBeComplete && !(await this.catchUpWithInbox())) {
+    const needsWholeLog = isFile || (content === 'totals' && this.isIndexRebuilding)
+    if (needsWholeLog && !(await this.roomIndex.catchUp(Math.max(1, Math.ceil(deadline - performance.now()))))) {
       return { refused: 'not-caught-up' }
     }
     const startPosition = this.roomIndex.position()
-    const { indexLag = 0 } = options.mustBeComplete ? {} : await this.indexLag(lastWrittenPosition)
+    const { indexLag = 0 } = needsWholeLog ? {} : await this.indexLag(lastWrittenPosition)
     // The position moves backward if a rebuild starts during the request.
-    return { getLag: () => indexLag + calculateReadModelLag(this.roomIndex.position(), startPosition) || undefined }
+    return { inboxBacklog, getLag: () => indexLag + calculateReadModelLag(this.roomIndex.position(), startPosition) || undefined }
   }
 
-  /** Waits until the callbacks in the inbox are recorded, and the whole log is indexed. Returns false if that fails or takes too long. */
-  private async catchUpWithInbox(): Promise<boolean> {
-    const deadline = performance.now() + maxCatchUpWaitMs
+  /** Waits until the callbacks in the inbox are recorded. Returns false if that fails or takes too long. */
+  private async waitForInbox(): Promise<boolean> {
     try {
       await withTimeout(maxCatchUpWaitMs, () => this.intake.flush())
+      return true
     } catch {
       return false
     }
-    return this.roomIndex.catchUp(Math.max(1, Math.ceil(deadline - performance.now())))
   }
 
   /** Measures the lag of the room index. It queries the store only if the index is catching up or has not reached `requiredPosition`. */

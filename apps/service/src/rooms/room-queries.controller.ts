@@ -12,7 +12,7 @@ import { GetRoomDto } from './dto/get-room.dto.js'
 import { ListOperationsDto } from './dto/list-operations.dto.js'
 import { ListRoomsDto } from './dto/list-rooms.dto.js'
 import { PointInTimePageDto } from './dto/page-as-of.dto.js'
-import { listEtag, roomEtag } from '../common/etags.js'
+import { listEtag, markRoomEtag, roomEtag } from '../common/etags.js'
 import { GetOwnerTrailQuery } from './queries/get-owner-trail.handler.js'
 import { GetRoomHistoryQuery, type HistoryPage } from './queries/get-room-history.handler.js'
 import { GetRoomQuery } from './queries/get-room.handler.js'
@@ -57,7 +57,7 @@ export class RoomQueriesController {
     if (options.at !== undefined || options.knownAt !== undefined) {
       return serializeRoom(room)
     }
-    return respondIfModified(reply, ifNoneMatch, roomEtag(room), serializeRoom(room))
+    return respondIfModified(reply, ifNoneMatch, markRoomEtag(roomEtag(room), reply.request.getCompletenessMarks?.()), serializeRoom(room))
   }
 
   @Get(':roomId/history')

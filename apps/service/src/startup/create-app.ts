@@ -1,6 +1,7 @@
 import 'reflect-metadata'
 import { NestFactory } from '@nestjs/core'
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify'
+import { Coverage } from '#ledger/coverage'
 import {
   getBasePath,
   registerRequestChecks,
@@ -29,7 +30,7 @@ import { RETENTION } from '../erasure/tokens.js'
 import type { InfrastructureOptions } from '../infrastructure/infrastructure.module.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
-import { TRACING } from '../infrastructure/tokens.js'
+import { ROOM_LEDGER, TRACING } from '../infrastructure/tokens.js'
 import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { LifecycleService, type HttpServer } from '../lifecycle.service.js'
 import { corsOptions } from './cors.js'
@@ -61,7 +62,13 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
     useAbsoluteLocationHeaders(fastify, settings.publicUrl!)
   }
   installAuthentication(app, settings)
-  enforceCompleteness(fastify, { readConsistency: app.get(ReadConsistencyService), retention: app.get(RETENTION) })
+  enforceCompleteness(fastify, {
+    readConsistency: app.get(ReadConsistencyService),
+    retention: app.get(RETENTION),
+    coverage: app.get(Coverage),
+    ledger: app.get(ROOM_LEDGER),
+    now: port.gateway.clock.now,
+  })
   registerStrictJson(fastify)
   observeRequests(fastify, logger)
   app.get<Tracing | undefined>(TRACING)?.traceRequests(fastify)

@@ -2135,6 +2135,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     /** @description A reviewer's note on an anomaly. */
     Review: {
@@ -2471,6 +2473,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
@@ -2508,6 +2520,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
@@ -2608,6 +2630,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     /** @description The credential or person who acknowledged a restore. */
     RestoreRequester: {
@@ -2749,6 +2773,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
@@ -2794,6 +2828,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     /** @description The broadcasts during one step of a time series. */
     SeriesItem: {
@@ -2821,6 +2865,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     /** @description The callbacks that arrived in one minute. */
     Minute: {
@@ -3510,6 +3564,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     DriftReport: {
       /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
@@ -3722,6 +3778,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     PageOfOperations: {
       items: components['schemas']['Operation'][]
@@ -3735,6 +3793,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     ListedRoom: {
       position: string
@@ -3801,6 +3861,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     Room: {
       uncertain?: components['schemas']['Uncertain'][]
@@ -3856,6 +3918,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
@@ -4037,6 +4101,16 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        count: number
+        /** @description How much of the period lies in a gap, rounded up. */
+        seconds: number
+      }
+      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
+      onlyBriefRestarts?: boolean
     }
     FoundRoom: {
       roomName: string | null
@@ -4065,6 +4139,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
     }
     Liveness: {
       status: string
@@ -4127,6 +4203,8 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
+      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      inboxBacklog?: number
       /** @description Error messages by field name. */
       errors?: {
         [key: string]: string[]
@@ -4538,6 +4616,11 @@ export interface components {
      * @example 2025-12-26T17:29:16.000Z
      */
     'Ledger-Expired-Before': string
+    /**
+     * @description The number of coverage gaps in the requested period, if there are any. Callbacks may have been missed during them.
+     * @example 1
+     */
+    'Ledger-Coverage-Gaps': number
     /**
      * @description The preferences in `Prefer` that were honored.
      * @example wait=10
@@ -5462,6 +5545,8 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
+            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            inboxBacklog?: number
           }
         }
       }
@@ -5507,6 +5592,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -5862,6 +5948,8 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
+            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            inboxBacklog?: number
           }
         }
       }
@@ -6405,6 +6493,8 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
+            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            inboxBacklog?: number
           }
         }
       }
@@ -6514,6 +6604,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -6656,6 +6747,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -6738,6 +6830,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -8813,6 +8906,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -8866,6 +8960,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -8931,6 +9026,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -9028,6 +9124,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -9243,6 +9340,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -9303,6 +9401,7 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           [name: string]: unknown
         }
         content: {
@@ -9596,6 +9695,8 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
+            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            inboxBacklog?: number
           }
         }
       }

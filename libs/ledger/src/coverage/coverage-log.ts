@@ -121,7 +121,7 @@ export class CoverageLog {
         break
       }
     }
-    return heartbeats.reverse()
+    return heartbeats.toReversed()
   }
 
   private apply(events: readonly RecordedEvent[]): void {

@@ -13,7 +13,13 @@ import {
 } from '#room'
 import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
-import { describeUndrainedInstance, findUndrainedInstances, listOtherInstances, toSilentInstance, type SilentInstance } from './other-instances.js'
+import {
+  describeUndrainedInstance,
+  findUndrainedInstances,
+  listOtherInstances,
+  toSilentInstance,
+  type SilentInstance,
+} from './other-instances.js'
 import type { RunTracker } from './run-tracker.js'
 
 export interface CoverageDeps {
@@ -44,6 +50,8 @@ interface DerivedCoverage {
 }
 
 const syncIntervalMs = 1_000
+/** Retention checks for silent instances before each batch, and asks them at most this often. */
+const freshReportMs = 10_000
 const rejectionReportIntervalMs = 10_000
 
 export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
@@ -127,14 +135,19 @@ export class Coverage {
     return this.derive().gaps.filter((gap) => gap.from < to && gap.to > from)
   }
 
-  /** Returns the other instances that are known to be silent, and do not count as gone yet. */
+  /** Returns other instances that may have a backlog. If their reports leave that open, it asks them, and waits up to 5 s. */
   async listSilentInstances(): Promise<readonly SilentInstance[]> {
     if (!this.isShared) {
       return []
     }
     await this.refresh()
     const others = listOtherInstances(this.log, this.deps.tracker.instance)
-    return others.filter((run) => isInstanceSilent(run, this.deps.now())).map(toSilentInstance)
+    const now = this.deps.now()
+    const silent = others.filter((run) => run.waitingSince !== undefined || isInstanceSilent(run, now))
+    const areReportsFresh = others.every(({ until, askedAt }) => askedAt === undefined && now - until < freshReportMs)
+    return silent.length > 0 || areReportsFresh
+      ? silent.map(toSilentInstance)
+      : findUndrainedInstances(this.log, this.deps.tracker.instance)
   }
 
   /** Gives the other instances up to 5 s to confirm that their inboxes are drained. Returns a sentence about each that does not. */

@@ -1,7 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { getTimelineKnownAt, readOwnerAt, readRoomAsOf, type RetentionService, type RoomLedger } from '#ledger'
-import type { TimeInterval, OwnerLookupResult } from '#room'
+import { Coverage, readLookupSpan } from '#ledger/coverage'
+import { Inbox } from '#ledger/inbox'
+import { selectNotableGaps, type TimeInterval, type OwnerLookupResult } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { RETENTION } from '../../erasure/tokens.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -49,6 +51,8 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
   constructor(
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(RETENTION) private readonly retention: RetentionService,
+    private readonly coverage: Coverage,
+    private readonly inbox: Inbox,
   ) {}
 
   async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiErrorResult> {
@@ -59,13 +63,16 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     }
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
-    const { room, knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
+    const inboxBacklog = this.inbox.backlog.waiting || undefined
+    const { room, span, knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
       room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
+      span: await readLookupSpan(timeline, at),
       knownNow: await readOwnerAt(timeline, at),
       knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
     }))
     const isNameUncertain = room?.uncertain.some(({ field }) => field === 'roomName')
     const expiredBefore = this.retention.expiredBefore()
+    const gaps = selectNotableGaps(this.coverage.findGaps(span), Date.parse(at))
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,
@@ -73,12 +80,12 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
       roomName: isNameUncertain ? null : (room?.state.life?.info.roomName ?? null),
       ...presentOwner(knownNow),
       ...presentInterval(knownNow),
-      sentence: describeOwner(knownNow, { roomId, at: lookup.at, expiredBefore }, formatTimes, language),
+      sentence: describeOwner(knownNow, { roomId, at: lookup.at, expiredBefore, gaps, inboxBacklog }, formatTimes, language),
       evidence: knownNow.evidence,
       imported: knownNow.imported,
       knownThen: {
         ...presentOwner(knownThen),
-        sentence: describeOwner(knownThen, { roomId, at, knownAt, expiredBefore }, formatTimes, language),
+        sentence: describeOwner(knownThen, { roomId, at, knownAt, expiredBefore, gaps }, formatTimes, language),
       },
     }
   }

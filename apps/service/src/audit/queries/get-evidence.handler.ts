@@ -81,7 +81,7 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
 
   /** Proving these changes would take every room's creation and destruction, with the hosts' gift totals. The ledger states them instead. */
   private async listUnreportedChanges({ roomId, from, to }: GetEvidenceDto): Promise<readonly StatedOwnerChange[] | ApiErrorResult> {
-    const indexRead = await this.readConsistency.beginIndexRead({ minPosition: undefined, mustBeComplete: true })
+    const indexRead = await this.readConsistency.beginRead({ readsIndex: true, content: 'file', minPosition: undefined })
     if (isRefusal(indexRead)) {
       return indexRead
     }

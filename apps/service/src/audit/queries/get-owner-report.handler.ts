@@ -13,8 +13,9 @@ import {
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
+import { Coverage, readLookupSpan, readTrailSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
-import { isImported, maxTimestamp, type Life, type PointInTimeFilter } from '#room'
+import { isImported, maxTimestamp, selectNotableGaps, type TimeSpan, type Life, type PointInTimeFilter } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -44,6 +45,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(EVENT_STORE) private readonly store: EventStore,
     private readonly checkpoints: CheckpointsService,
+    private readonly coverage: Coverage,
   ) {}
 
   async execute({ lookup, requester, expiredBefore }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
@@ -62,15 +64,19 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       return checkpoint
     }
 
-    const { room, trail, ownership, ends, lastRecordedAt, generatedAt } = content
+    const { room, trail, ownership, ends, lastRecordedAt, generatedAt, lookupSpan, trailSpan } = content
+    const findGaps = (span: TimeSpan) => selectNotableGaps(this.coverage.findGaps(span), Date.parse(asOf.at ?? generatedAt))
+    const { since } = this.coverage
     return renderOwnerReport({
       ...asOf,
       ...trail,
       room,
       evidence: ownership.evidence,
       expiredBefore,
+      coverageGaps: findGaps(trailSpan),
+      coverageSince: since !== null && trailSpan.from < Date.parse(since) ? since : undefined,
       owners: await mapWithoutBlocking(trail.items, (item) => this.withLogIndex(item)),
-      sentence: describeOwner(ownership, { roomId, ...asOf }, createTimeFormatter(zone)),
+      sentence: describeOwner(ownership, { roomId, ...asOf, gaps: findGaps(lookupSpan) }, createTimeFormatter(zone)),
       ends: await mapWithoutBlocking(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
       lastRecordedAt,
       zone,
@@ -103,6 +109,8 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter)
   return {
     room,
     trail,
+    lookupSpan: await readLookupSpan(timeline, asOf.at ?? generatedAt),
+    trailSpan: await readTrailSpan(timeline, generatedAt),
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),

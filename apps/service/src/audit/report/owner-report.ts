@@ -1,10 +1,12 @@
 import { createHash, hash } from 'node:crypto'
 import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
-import { describeOwnerGaps, type PointInTimeFilter } from '#room'
+import { toTimeSpan } from '#ledger/coverage'
+import { describeOwnerGaps, type GapSpan, type PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
+import { describeCoverageGap } from '../coverage-sentence.js'
 import { createTimeFormatter, type TimeFormatter } from '../time-formatter.js'
 import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
@@ -17,6 +19,10 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps'>, PointInTimeFilter {
   readonly evidence: readonly string[]
   /** The retention cutoff, if the report covers time before it. */
   readonly expiredBefore: string | undefined
+  /** The coverage gaps to mention since the room's creation. */
+  readonly coverageGaps: readonly GapSpan[]
+  /** When coverage was first recorded, if the room may be older. */
+  readonly coverageSince: string | undefined
   readonly owners: readonly OwnerRow[]
   readonly ends: readonly RoomDestroyedRow[]
   /** When the last event in the report was recorded. Passing this time as `knownAt` reproduces the report later. */
@@ -86,11 +92,19 @@ const selectShownRows = ({ at, room, evidence, owners, ends, gaps }: OwnerReport
   return { owners: owners.filter(isShown), ends: ends.filter(isShown), gaps: gaps.filter(isShown) }
 }
 
+/** A report for one moment mentions the coverage gaps of the broadcast that it shows, and any others up to that moment. */
+const selectShownCoverageGaps = ({ at, coverageGaps }: OwnerReport, shownOwners: readonly OwnerRow[]): readonly GapSpan[] => {
+  const [first, last] = [shownOwners[0], shownOwners.at(-1)]
+  const shown = toTimeSpan({ from: first?.since ?? first?.sinceWithin?.after, to: last?.until ?? last?.untilWithin?.by })
+  return coverageGaps.filter(({ from, to }) => at === undefined || (to > shown.from && from <= Math.max(shown.to, Date.parse(at))))
+}
+
 /** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
 export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage> => {
   const { room, sentence, expiredBefore, at, knownAt, lastRecordedAt, zone, checkpoint, generatedAt, generatedFor } = report
   const { owners, ends, gaps } = selectShownRows(report)
   const notes = describeOwnerGaps(owners).map(({ text }) => text.replace(/^Life/, 'Broadcast'))
+  const coverageGaps = selectShownCoverageGaps(report, owners)
   const hasImports = owners.some(({ imported }) => imported) || ends.some(({ destroyed }) => destroyed?.imported)
   const { roomId, info, status, owner, uncertain = [] } = room
   const formatTimes = createTimeFormatter(zone)
@@ -131,7 +145,9 @@ ${renderDefinitions({
   'Generated at': formatTimes(generatedAt),
   'Generated for': generatedFor,
 })}
-${renderVerdict(owners.length, gaps.length)}
+${renderVerdict(owners.length, gaps.length, coverageGaps.length)}
+${coverageGaps.length > 0 && html`<ul>${coverageGaps.map((gap) => html`<li>${describeCoverageGap(gap, formatTimes).en}</li>`)}</ul>`}
+${report.coverageSince !== undefined && html`<p>The ledger has no record of whether it could receive callbacks before ${formatTimes(report.coverageSince)}.</p>`}
 ${expiredBefore !== undefined && html`<p>Broadcasts that ended before ${formatTimes(expiredBefore)} may have expired under the retention policy, and are then missing from this report.</p>`}
 ${report.restores.map((restore) => renderRestore(restore, formatTimes))}
 ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes(note)}</bdi></li>`)}</ul>`}
@@ -173,9 +189,12 @@ ${lifeRows.map(({ markup }) => markup)}</tbody>
 const renderDefinitions = (terms: Readonly<Record<string, string>>): Html =>
   html`<dl>${Object.entries(terms).map(([term, meaning]) => html`<div><dt>${term}</dt><dd><bdi>${meaning}</bdi></dd></div>\n`)}</dl>`
 
-const renderVerdict = (ownerCount: number, gapCount: number): Html => {
+const renderVerdict = (ownerCount: number, gapCount: number, coverageGapCount: number): Html => {
   if (ownerCount === 0) {
     return html`<p class="verdict broken">No owner is recorded.</p>`
+  }
+  if (gapCount === 0 && coverageGapCount > 0) {
+    return html`<p class="verdict broken">The recorded owners follow each other directly, but owner changes may be missing from the periods below.</p>`
   }
   if (gapCount === 0) {
     return html`<p class="verdict">The owner trail is continuous: each owner took over directly from the previous one.</p>`

@@ -99,6 +99,11 @@ const problems: {
   }),
   'bad-cursor': () => invalidField('cursor', 'is not valid for this list'),
   'bad-position': () => invalidField('minPosition', 'is not a position in this ledger'),
+  'inbox-backlog': () => ({
+    type: 'not-caught-up',
+    detail: 'The callbacks in the inbox are not recorded yet, so the file would be incomplete. Retry shortly.',
+    retryAfter: 1,
+  }),
   'not-caught-up': () => ({
     type: 'not-caught-up',
     detail: 'The read model has not caught up yet. Retry shortly.',

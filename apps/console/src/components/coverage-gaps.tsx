@@ -1,0 +1,53 @@
+import { isBriefRestart } from '#room'
+import { api } from '../api/client.js'
+import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
+import { useHasScope } from '../api/session.js'
+import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+
+/** The times at the left and right edge of a chart, in RFC 3339 format. */
+export interface ChartPeriod {
+  readonly from: string
+  readonly to: string
+}
+
+/** A coverage gap, with its place in a chart. */
+interface GapBand {
+  readonly key: string
+  readonly title: string
+  readonly style: { readonly left: string; readonly width: string }
+}
+
+/** Returns the coverage gaps of a chart's period, without brief restarts. */
+export const useGapBands = (period: ChartPeriod): readonly GapBand[] => {
+  const hasScope = useHasScope()
+  const formatTime = useTimeFormat()
+  // The request has no end, because the end of a live chart moves with each render.
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/coverage',
+    { params: { query: { from: period.from, limit: 500 } } },
+    { ...paginationOptions, enabled: hasScope('rooms:read') || hasScope('audit:read'), refetchInterval: 60_000 },
+  )
+  useLoadEveryPage(query)
+  const [start, end] = [Date.parse(period.from), Date.parse(period.to)]
+  const toPercent = (at: string): number => Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / Math.max(1, end - start)))
+  return (query.data ? flattenPages(query.data) : [])
+    .filter((gap) => !isBriefRestart(gap) && Date.parse(gap.from) < end)
+    .map(({ from, to, cause }) => {
+      const until = to ?? new Date(query.dataUpdatedAt).toISOString()
+      return {
+        key: `${from} ${cause}`,
+        title: `${formatTime(from)} – ${formatTime(until)}`,
+        style: { left: `min(${toPercent(from)}%, 100% - var(--min-gap-width))`, width: `${toPercent(until) - toPercent(from)}%` },
+      }
+    })
+}
+
+/** Shades the gaps. The parent element must be positioned, and span the chart's period. */
+export const GapShading = ({ bands }: { readonly bands: readonly GapBand[] }) =>
+  bands.map(({ key, title, style }) => <span key={key} className="coverage-gap" title={title} style={style} />)
+
+export const GapLegend = ({ bands }: { readonly bands: readonly GapBand[] }) => {
+  const { gapLegend } = useUiStrings().completeness
+  return bands.length > 0 && <p className="gap-legend">{gapLegend}</p>
+}
