@@ -8,6 +8,8 @@ export interface Delivery {
   readonly headers: IncomingHttpHeaders
   readonly body: string
   readonly bytes: Buffer
+  /** True if an earlier request used the same connection. */
+  readonly isConnectionReused: boolean
 }
 /** A status code, a full response, or `reset` to destroy the connection. */
 type ReceiverResponse =
@@ -26,7 +28,13 @@ export const startReceiver = async (
   const server = createServer(async (request, response) => {
     const chunks = await Array.fromAsync(request)
     const bytes = Buffer.concat(chunks as Buffer[])
-    const delivery = { url: request.url!, headers: request.headers, body: bytes.toString(), bytes }
+    const delivery = {
+      url: request.url!,
+      headers: request.headers,
+      body: bytes.toString(),
+      bytes,
+      isConnectionReused: request.socket.bytesWritten > 0,
+    }
     deliveries.push(delivery)
     const reply = await respond(delivery, deliveries.length)
     if (reply === 'reset') {

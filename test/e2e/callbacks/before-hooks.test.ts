@@ -100,8 +100,25 @@ describe('a service that forwards before-hooks to a backend', () => {
     expect(response.body).toMatchObject({ status: 502, type: '/problems/forward-target-unreachable' })
   })
 
-  it('does not resend a hook when a keep-alive connection is reset', async () => {
-    await send(world, buildGiftCallback('warm-up'))
+  it('does not depend on an idle connection, which the backend may be closing', async () => {
+    respond = ({ isConnectionReused }) => (isConnectionReused ? 'reset' : { status: 200, body: approval })
+    const responses = await Array.fromAsync([1, 2, 3], () => send(world, buildGiftCallback('idle')))
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200])
+  })
+
+  it('records that the vendor had left before the backend approved the gift', async () => {
+    const vendorRequest = httpRequest(world.callback('', { command: giftCommand }).url, { method: 'POST' }).on('error', () => undefined)
+    respond = async () => {
+      await new Promise((resolve) => vendorRequest.once('close', resolve).destroy())
+      return { status: 200, body: approval }
+    }
+    vendorRequest.end(JSON.stringify(buildGiftCallback('abandoned')))
+
+    const [event] = await waitForStored(world, 'abandoned', 1)
+    expect(event!.data['response']).toEqual({ status: 200, body: approval, senderGone: true })
+  })
+
+  it('does not resend a hook when its connection is reset', async () => {
     respond = () => 'reset'
     expect((await send(world, buildGiftCallback('reset'))).status).toBe(502)
     expect(countRequests(firstBackend, '"reset"')).toBe(1)

@@ -84,25 +84,24 @@ export class BeforeHookService {
       throw invalidCallbackProblem(hook.why)
     }
 
-    // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it. A close that came with the request
-    // is noticed only when the event loop polls again.
-    await yieldToEventLoop()
-    await yieldToEventLoop()
-    const relayed = isDisconnected() ? 'disconnected' : ((await this.relay.send(original)) ?? approval)
+    // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it.
+    const relayed = (await hasSenderLeft(isDisconnected)) ? 'disconnected' : ((await this.relay.send(original)) ?? approval)
     const response = typeof relayed === 'string' ? toResponse(new Problem(relayProblems[relayed]), requestId) : relayed
     if (hook.kind !== 'kept' && hook.kind !== 'unrecognised') {
       return { result: 'ignored', response }
     }
-    const write = this.store({ ...callback, receivedAt }, response).finally(() => this.writes.delete(write))
+    const senderGone = await hasSenderLeft(isDisconnected)
+    const write = this.store({ ...callback, receivedAt }, response, senderGone).finally(() => this.writes.delete(write))
     this.writes.add(write)
     return { result: hook.kind === 'kept' ? 'kept' : 'quarantined', response }
   }
 
   /** Stores the hook as a new event, even if an identical hook is already stored. */
-  private async store(callback: RawCallback, hookResponse: HookResponse): Promise<void> {
+  private async store(callback: RawCallback, hookResponse: HookResponse, senderGone: boolean): Promise<void> {
     // Let the response go out first.
     await yieldToEventLoop()
-    const response = { status: hookResponse.status, body: (await decodeBody(hookResponse)).slice(0, maxResponseLength).toWellFormed() }
+    const body = (await decodeBody(hookResponse)).slice(0, maxResponseLength).toWellFormed()
+    const response = { status: hookResponse.status, body, ...(senderGone && { senderGone }) }
     try {
       await this.intake.accept({ ...callback, response, occurrence: randomUUID(), isNew: true })
     } catch (error) {
@@ -112,6 +111,13 @@ export class BeforeHookService {
       )
     }
   }
+}
+
+/** A close that arrived together with other data is noticed only when the event loop polls again. */
+const hasSenderLeft = async (isDisconnected: () => boolean): Promise<boolean> => {
+  await yieldToEventLoop()
+  await yieldToEventLoop()
+  return isDisconnected()
 }
 
 const toResponse = (problem: Problem, requestId: string): HookResponse => ({

@@ -85,7 +85,8 @@ export class BeforeHookRelay {
 }
 
 const post = async ({ url, agent }: Target, { query, headers, body }: ForwardedCallback, signal: AbortSignal): Promise<HookResponse> => {
-  const response = await request(appendQueryString(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
+  // Each hook gets a new connection. A target can close an idle one just as a hook is sent, and the hook could not be retried.
+  const response = await request(appendQueryString(url, query), { dispatcher: agent, method: 'POST', headers, body, signal, reset: true })
   const responseBody = await readBody(response.body)
   if (response.statusCode > 599) {
     throw new Error(`${response.statusCode} is not a valid HTTP status.`)

@@ -4,7 +4,12 @@ import type { JsonObject, RecordedEvent } from '#store'
 import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
 
 /** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
-export type BeforeHookResponse = { readonly status: number; readonly body: string }
+export type BeforeHookResponse = {
+  readonly status: number
+  readonly body: string
+  /** Set if the vendor had disconnected, and therefore never saw the response. */
+  readonly senderGone?: true
+}
 
 /** Matches the names of the query parameters and headers that are set only by the vendor or a proxy. Their values contain no user input. */
 const fixedRequestFields =
