@@ -31,7 +31,7 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
   return new Problem({
     type: 'not-as-requested',
     detail:
-      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. Send the command again if you still need it.",
+      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. A new request may succeed: send the command again, with a new Idempotency-Key if you use one.",
     operationId,
     ...(vendor?.errorCode !== undefined && { vendor }),
     headers,

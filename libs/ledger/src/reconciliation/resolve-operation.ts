@@ -80,7 +80,9 @@ const decideResolution = (
     ]
   }
   if (status !== 'accepted') {
-    if (matchesRequestedState(operation, observation)) {
+    // A missing room shows that a destroy took effect only if the room is known to have existed.
+    const wasAbsent = !state.life || (state.life.status === 'destroyed' && state.heardAt <= requestedAt)
+    if (matchesRequestedState(operation, observation) && !(operation.kind === 'destroy-room' && wasAbsent)) {
       return decideObservation(state, observation)
     }
     return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')

@@ -46,7 +46,7 @@ export const problemTypes = {
   'not-as-requested': define(
     409,
     'Change not applied',
-    "The vendor's response was inconclusive, and a later check of the room found that the change was not applied.",
+    "The vendor's response was inconclusive, and a later check of the room found that the change was not applied. A new request may succeed.",
   ),
   'cursor-of-another-ledger': define(
     409,
