@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events'
 import { stringify } from 'safe-stable-stringify'
 import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type EventStore, type VersionedState } from '#store'
-import { isRoomNotFound } from '#live-engine'
+import { isRoomNotFound, toRfc3339, toUnixMs } from '#live-engine'
 import {
   evolveRoom,
   getRoomStateInSegment,
@@ -22,6 +22,7 @@ import { readFinishedOperation } from './reading/room-as-of.js'
 import type { RoomTimeline } from './reading/timeline/room-timeline.js'
 import { TimelineCache } from './reading/timeline/timeline-cache.js'
 import type { Refusal } from './refusal.js'
+import { readCallbackValues } from './stored-events/stored-callback.js'
 
 /**
  * Limits the total number of events and operations in all cached rooms. It is enough for 15,000 active rooms. Processing a callback takes
@@ -134,6 +135,14 @@ export const createRoomLedger = (
 
     /** Returns the revision of the room's last event, or -1 if it has none. */
     revisionOf: async (roomId: string): Promise<number> => (await rooms.load(toRoomStreamName(roomId))).revision,
+
+    /** Returns the vendor's `CreateTime` from a stored callback or reconciliation check, if it has one. A room's state omits it. */
+    readCreateTime: async (roomId: string, revision: number): Promise<string | undefined> => {
+      const [event] = await Array.fromAsync(store.readStream(toRoomStreamName(roomId), { from: revision, limit: 1 }))
+      const valueInBody = event && readCallbackValues(event).find(({ field }) => field === 'CreateTime')
+      const createdMs = toUnixMs(event?.metadata['roomCreatedAt'] ?? valueInBody?.text)
+      return createdMs === undefined ? undefined : toRfc3339(createdMs)
+    },
 
     /** Finds an operation. The room's timeline is read only if the operation is too old to be in the room's current state. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {

@@ -76,6 +76,7 @@ export const decideVendorEvent = (
     timeSource,
     ...(occurredAfter !== undefined && { occurredAfter }),
     ...(claimedAt !== undefined && { claimedAt }),
+    ...(incoming.roomCreatedAt !== undefined && { roomCreatedAt: incoming.roomCreatedAt }),
     ...(ignored.length > 0 && { ignored }),
     source,
     actor,
@@ -142,7 +143,7 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
 }
 
 /** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */
-const toProvisionalFact = ({ id, event, metadata }: UncommittedRoomEvent): RecordedFact => {
+export const toProvisionalFact = ({ id, event, metadata }: UncommittedRoomEvent): RecordedFact => {
   const { callback: _, ...otherMetadata } = metadata
   return { ...event, id, revision: -1, metadata: { ...otherMetadata, recordedAt: metadata.occurredAt } } as unknown as RecordedFact
 }

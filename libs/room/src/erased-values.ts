@@ -5,8 +5,6 @@ import type { StoredEvent } from './room-stream.js'
 /** The spellings of an alias: plain, percent-encoded, as a host name, and quoted in place of a JSON number. */
 const aliasPattern = /"?erased(?::|%3A|-)\d+(?:\.invalid)?"?/
 
-export const containsAlias = (text: string): boolean => aliasPattern.test(text)
-
 /** An erasure serializes the JSON strings that it changes again, which drops optional escapes. */
 const removeOptionalEscapes = (text: string): string =>
   text.replace(/\\+u([\da-f]{4})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))).replace(/\\+\//g, '/')

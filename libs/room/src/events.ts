@@ -253,6 +253,8 @@ export interface RoomEventMetadata {
   readonly occurredAfter?: string
   /** The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year. */
   readonly claimedAt?: string
+  /** The vendor's `CreateTime` for the room. Set only on `RoomObserved`. Older events may not have it. */
+  readonly roomCreatedAt?: string
   /** The callback fields that were omitted from `data` because they had the wrong type. Uses the vendor's names, such as `RoomInfo.TakeSeatMode`. */
   readonly ignored?: readonly string[]
   /** 32 random bytes in base64, which allow content to be erased later without invalidating proofs. An erasure removes the salt. */

@@ -57,6 +57,7 @@ export * from './segments/segment-queries.js'
 // Retention: removing the expired broadcasts of a room ID that has been reused.
 export * from './emptied-lives.js'
 export * from './erased-values.js'
+export * from './recreated-room.js'
 export * from './expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'

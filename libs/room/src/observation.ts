@@ -1,5 +1,6 @@
 /** Decides what to record after a reconciliation check, and when a room needs another check. */
-import { clockToleranceMs, decideVendorEvent, ledgerActor, type UncommittedRoomEvent } from './decide.js'
+import { clockToleranceMs, decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
+import { matchesErasedValue } from './erased-values.js'
 import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
 import {
   getContradictedFields,
@@ -9,13 +10,15 @@ import {
   isSameValue,
   type ObservedRoom,
 } from './evidence.js'
-import type { Operation } from './operations.js'
+import { isOperationOpen, type Operation } from './operations.js'
+import { wasRecreated, type CreateTimes } from './recreated-room.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from './room-state.js'
-import { findLastRecordedFact } from './room.js'
+import { findLastRecordedFact, foldFacts } from './room.js'
 import {
   addMilliseconds,
   getReportedInfo,
   getReportedOwners,
+  isPlausibleTime,
   maxTimestamp,
   maxVendorClockLeadMs,
   buildRoomTimeline,
@@ -30,7 +33,7 @@ export interface UnchangedRoomObservation {
 }
 
 /** The result of reading a room from the vendor in a reconciliation check. */
-export interface Observation extends ObservedRoom {
+export interface Observation extends ObservedRoom, CreateTimes {
   readonly roomId: string
   readonly owner?: string
   /** When the request was sent to the vendor, according to our clock. */
@@ -56,13 +59,81 @@ export interface Observation extends ObservedRoom {
  * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
  */
 export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const decided = decideCheckFacts(state, observation)
+  const lostEvents = decideLostLifeChange(state, observation)
+  const current = lostEvents.length > 0 ? withEarlierEvents(state, lostEvents) : state
+  const decided = [...lostEvents, ...decideCheckFacts(current, withoutErasedText(current, observation))]
   // Computing the earliest possible time of a change requires the full history, because compaction may have removed the last event that
   // reported the old value.
   if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
     throw new FullHistoryRequiredError()
   }
   return decided
+}
+
+/**
+ * Ends the open life if the vendor's room was created after it began. No `RoomCreated` is stored, because the lost callback would begin a
+ * third life if it arrived after all.
+ */
+const decideLostLifeChange = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
+  const { roomId, createdAt, observedAt } = observation
+  const isOvertaken = state.heardAt >= observedAt
+  if (createdAt === undefined || isOvertaken || !isPlausibleTime(createdAt, observedAt) || !wasRecreated(state, observation)) {
+    return []
+  }
+  if (state.snapshot) {
+    throw new FullHistoryRequiredError()
+  }
+  const decideAt = (occurredAt: string, fact: Fact): readonly UncommittedRoomEvent[] =>
+    decideVendorEvent(state, {
+      ...describeFinding(state, observation, fact, occurredAt),
+      id: observation.eventId(`lost ${fact.type}`),
+      ours: false,
+    })
+  const end = decideAt(addMilliseconds(createdAt, -1), { type: 'RoomDestroyed', data: { roomId, cause: null } })
+
+  // The check normally begins the new life. If callbacks about that life have already arrived, it must begin before them.
+  const firstNewFact = state.facts.find(({ metadata }) => metadata.occurredAt > createdAt)
+  if (!firstNewFact || firstNewFact.type === 'RoomObserved') {
+    return end
+  }
+  return [
+    ...end,
+    ...decideAt(addMilliseconds(firstNewFact.metadata.occurredAt, -1), { type: 'RoomObserved', data: { roomId, exists: true } }),
+  ]
+}
+
+/** Returns the state as if the events had been recorded before the check began. */
+const withEarlierEvents = (state: RoomState, events: readonly UncommittedRoomEvent[]): RoomState => {
+  const facts = events.map(toProvisionalFact).map((fact) => ({ ...fact, metadata: { ...fact.metadata, recordedAt: state.heardAt } }))
+  return { ...state, ...foldFacts([...state.facts, ...facts], undefined, state.emptied) }
+}
+
+/** The vendor still has the text that an erasure changed in an active room. It stays erased, unless a command has just set it. */
+const withoutErasedText = ({ life, operations }: RoomState, observation: Observation): Observation => {
+  const { info } = observation
+  if (!info || life?.status !== 'active') {
+    return observation
+  }
+  const isRequested = (field: keyof RoomInfo): boolean =>
+    operations.some((operation) => isOperationOpen(operation) && operation.parameters[field] === info[field])
+  const fields = getSharedFields(info, life.info).filter(
+    (field) => matchesErasedValue(life.info[field], info[field]) && !isRequested(field),
+  )
+  return { ...observation, info: { ...info, ...Object.fromEntries(fields.map((field) => [field, life.info[field]])) } }
+}
+
+/** Returns the fields that all events of a reconciliation check share. */
+const describeFinding = (state: RoomState, { previousCheck, createdAt }: Observation, fact: Fact, occurredAt: string) => {
+  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck)
+  return {
+    fact,
+    occurredAt,
+    timeSource: 'observed',
+    ...(occurredAfter !== undefined && { occurredAfter }),
+    ...(fact.type === 'RoomObserved' && createdAt !== undefined && { roomCreatedAt: createdAt }),
+    source: 'reconciliation',
+    actor: ledgerActor,
+  } as const
 }
 
 const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
@@ -74,16 +145,10 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
     return []
   }
   return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
-    const occurredAfter = computeOccurredAfter(state, fact, occurredAt, observation.previousCheck)
     const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
     return decideVendorEvent(state, {
+      ...describeFinding(state, observation, fact, occurredAt),
       id: observation.eventId(fact.type),
-      fact,
-      occurredAt,
-      timeSource: 'observed',
-      ...(occurredAfter !== undefined && { occurredAfter }),
-      source: 'reconciliation',
-      actor: ledgerActor,
       // A change found by reconciliation may be the result of a pending operation, even if the check ran for another reason.
       ours: operationId === undefined,
       ...(resolvesOperation && { operationId: operation.operationId }),

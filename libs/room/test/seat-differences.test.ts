@@ -30,6 +30,14 @@ describe('findSeatDifferences', () => {
     })
   })
 
+  it('does not put an erased account back in its seat, but notices that a known account has taken the seat', () => {
+    const events = [seatsChanged(1, { index: 0, account: 'erased:1' }, ben)]
+    const find = (...seats: Seat[]) => findSeatDifferences(life, events, { seats, observedAt: at(9) })
+
+    expect(find(anna, ben)).toMatchObject({ seats: [] })
+    expect(find({ ...ben, index: 0 })).toMatchObject({ seats: [{ account: 'ben' }, { account: null }] })
+  })
+
   it('discards a response that a newer callback contradicts', () => {
     expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toBe('stale')
   })

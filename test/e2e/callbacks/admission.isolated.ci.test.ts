@@ -8,6 +8,7 @@ import {
   buildSeatsCallback,
   sendCallbacks,
 } from '../../support/on-air-steps.js'
+import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const hourMs = 3_600_000
@@ -116,6 +117,15 @@ describe('a callback that is older than the retention period', () => {
 
     expect(await importBodies(...expired)).toEqual(expired.map(() => ({ result: 'ignored', expired: true })))
     expect(await countEvents('gwendolyn')).toBe(0)
+  })
+
+  it('does not become the start of a newer broadcast that only reconciliation has seen', async () => {
+    const steps = createRoomSteps(world)
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('create', 'adopted')
+    await steps.reconcile('adopted').expect(200)
+
+    expect(await isRecorded(create('adopted', 'gwendolyn', old))).toBe(false)
   })
 
   it('is recorded if its broadcast is in the ledger, or lasted beyond the cutoff', async () => {

@@ -85,6 +85,12 @@ export class ExpiryCheck {
     if (!start) {
       return old
     }
+    // If the life's create is missing, a reconciliation check may still know when the life began.
+    const check = facts.find(({ id, type }) => id === firstRemaining?.fact.eventId && type === 'RoomObserved')
+    const createdAt = check && (await ledger.readCreateTime(roomId, check.revision))
+    if (createdAt) {
+      return old.filter((candidate) => getTime(candidate) < addMilliseconds(createdAt, -earlySeatToleranceMs))
+    }
     // Seat and presence events are not in the timeline. If the start of the life is unknown, any of them may belong to it.
     const onAirFrom = start.fact.type === 'RoomCreated' ? addMilliseconds(start.at, -earlySeatToleranceMs) : ''
     return old.filter((candidate) => getTime(candidate) < (isFact(candidate) ? start.fact.occurredAt : onAirFrom))

@@ -13,7 +13,7 @@ import {
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
 import type { PresenceFilter } from './presence-filter.js'
-import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreamStore } from './on-air-streams.js'
+import type { NewOnAirEvent, OnAirState, OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
 /**
@@ -92,7 +92,7 @@ export class SeatReconciler implements SeatCheck {
     if (written.length === 0) {
       return 'unchanged'
     }
-    await this.deps.presence.addParticipants(roomId, listSeatHolders({ data: { roomId, seats: response.seats } }))
+    await this.deps.presence.addParticipants(roomId, [...(await this.deps.streams.loadSeatHolders(roomId))])
     return 'changed'
   }
 }

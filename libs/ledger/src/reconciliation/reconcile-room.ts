@@ -1,6 +1,6 @@
 import type { KeyedMutex } from '#async'
 import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
-import { decideObservation, isBackfilled, type Observation, type RoomState } from '#room'
+import { beganBefore, decideObservation, findFirstFactOfOpenLife, isBackfilled, type Observation, type RoomState } from '#room'
 import { deriveId } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
 
@@ -27,13 +27,20 @@ export const fetchRoomObservation = async (
   const previousCheck = ledger.unchangedChecks.get(roomId)
   const base = { roomId, observedAt, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
   if (response.outcome === 'ok') {
-    const { owner, info } = response.room
-    return { ...base, exists: true, ...(owner !== undefined && { owner }), info }
+    const { owner, info, createdAt } = response.room
+    const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
+    return { ...base, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
   }
   if (response.outcome === 'refused' && isRoomNotFound(response.vendor)) {
     return { ...base, exists: false }
   }
   return { outcome: 'unanswered', failure: response }
+}
+
+/** Reads the open life's own `CreateTime`, but only if the vendor's room appears to be newer than that life. */
+const readRecordedCreateTime = async (ledger: RoomLedger, roomId: string, createdAt: string): Promise<string | undefined> => {
+  const firstFact = beganBefore(await ledger.loadCurrent(roomId), createdAt) && findFirstFactOfOpenLife(await ledger.load(roomId))
+  return firstFact ? ledger.readCreateTime(roomId, firstFact.revision) : undefined
 }
 
 /** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */

@@ -1,4 +1,5 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
+import { matchesErasedText } from '../erased-values.js'
 import { maxTimestamp } from '../timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
@@ -30,9 +31,16 @@ export const findSeatDifferences = (
 ): SeatDifferences | 'stale' => {
   const recordedHolders = toHolderMap(getOccupiedSeats(life, events))
   const observedHolders = toHolderMap(observedSeats)
+  const knownHolders = new Set(
+    events.flatMap((event) => (event.type === 'SeatsChanged' ? event.data.seats.map(({ account }) => account) : [])),
+  )
+  // The vendor still names an erased account that has not left its seat.
+  const mayBeErasedHolder = ({ index, account }: Seat): boolean =>
+    account !== null && !knownHolders.has(account) && matchesErasedText(recordedHolders.get(index) ?? '', account)
   const seats = [...new Set([...recordedHolders.keys(), ...observedHolders.keys()])]
     .map((index) => ({ index, account: observedHolders.get(index) ?? null }))
     .filter(({ index, account }) => account !== (recordedHolders.get(index) ?? null))
+    .filter((seat) => !mayBeErasedHolder(seat))
     .toSorted((a, b) => a.index - b.index)
 
   const lifeStart = life.startedAt ?? life.startedWithin?.after ?? ''
