@@ -49,7 +49,9 @@ export const createRoomStateBuilder = (
 ) => {
   const cachedRooms = new LRUCache<string, Pick<VersionedRoomChange, 'state' | 'revision'>>({
     maxSize: cacheSize,
-    sizeCalculation: ({ state }) => 1 + state.facts.length + state.operations.length + state.calls.length,
+    // A room that outweighs the cache would never be cached, so every batch would load it again.
+    sizeCalculation: ({ state }) =>
+      Math.min(1 + state.facts.length + state.operations.length + state.calls.length, Math.ceil(cacheSize / 2)),
   })
 
   const evolve = (state: RoomState, events: readonly RecordedEvent[]): RoomState => {

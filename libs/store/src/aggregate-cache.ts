@@ -38,7 +38,9 @@ export class AggregateCache<State> {
   readonly #compaction: Compaction<State>
 
   constructor(compaction: Compaction<State>, { store, weigh = () => 1, maxWeight = 10_000 }: AggregateCacheOptions<State>) {
-    this.#entries = new StreamCache({ invalidation: store.invalidation, maxSize: maxWeight, sizeOf: ({ latest }) => weigh(latest.state) })
+    // A state that outweighs the cache would never be cached, so every command would read its whole stream.
+    const sizeOf = ({ latest }: CacheEntry<State>): number => Math.min(weigh(latest.state), maxWeight / 2)
+    this.#entries = new StreamCache({ invalidation: store.invalidation, maxSize: maxWeight, sizeOf })
     this.#compaction = compaction
   }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type EventStore } from '../src/index.js'
+import { AggregateStore, type EventStore } from '../src/index.js'
 import { addOne, createSumStore, withoutDuplicateReports, withReadLog } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
@@ -32,7 +32,7 @@ describe('the aggregate cache', () => {
 
   it.each([
     { name: 'has room for one state', options: { maxWeight: 1 } },
-    { name: 'has room for no state', options: { maxWeight: 1, weigh: () => 2 } },
+    { name: 'is smaller than one state', options: { maxWeight: 1, weigh: () => 2 } },
   ])('still loads the correct state when the cache $name', async ({ options }) => {
     const handler = createSumStore(createMemoryStore(), options)
     for (let n = 0; n < 10; n += 1) {
@@ -135,4 +135,12 @@ describe('the aggregate cache when events are rewritten', () => {
     await handler.handle('sum-a', () => ({ events: [numberedEvent(2)], result: undefined }))
     expect(await total()).toBe(12)
   })
+})
+
+it('caches a state that is heavier than the whole cache, instead of reading its stream for every command', async () => {
+  const store = createMemoryStore()
+  await store.append('long', [{ id: 'e1', type: 'Added', data: {}, metadata: {} }], 'any')
+  const aggregates = new AggregateStore({ store, initialState: () => ({}), evolve: () => ({}), weigh: () => 101, maxWeight: 100 })
+
+  expect((await aggregates.load('long')).state).toBe((await aggregates.load('long')).state)
 })

@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createDeduplicatingAppender, type EventStore, type EventToAppend } from '../src/index.js'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { createDeduplicatingAppender, type EventStore, type EventToAppend, type RecordedEvent } from '../src/index.js'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { createMemoryStore } from './memory-store.js'
@@ -70,4 +70,25 @@ describe('appending events that may be duplicates', () => {
     expect(await readEventIds(memoryStore, 'kept-c')).toEqual([createEvent(1).id, createEvent(2).id])
     expect(await readEventIds(memoryStore, 'kept-d')).toEqual([createEvent(1).id])
   })
+})
+
+it.each([
+  ['keeps a long tail that the search needs', () => false, 0],
+  ['starts over with a short tail once the search limit has passed the long one', () => true, 1],
+])('%s', async (_, isSearchLimit: (event: RecordedEvent) => boolean, readCount) => {
+  const store = createMemoryStore({ alwaysDeduplicates: false })
+  await store.append(
+    'long',
+    Array.from({ length: 10_001 }, (_event, n) => createEvent(n)),
+    'any',
+  )
+  const appendOnce = createDeduplicatingAppender(store)
+  await appendOnce('long', [createEvent(0)])
+  const readStream = vi.spyOn(store, 'readStream')
+
+  await appendOnce('long', [createEvent(20_000)], isSearchLimit)
+  await appendOnce('long', [createEvent(20_000)], isSearchLimit)
+
+  expect(readStream).toHaveBeenCalledTimes(readCount)
+  expect(store.revisionOf!('long')).toBe(10_001)
 })

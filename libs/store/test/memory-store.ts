@@ -13,8 +13,11 @@ import {
   type RecordedEvent,
 } from '../src/index.js'
 
-/** A minimal event store for testing code that uses the port. It also shows that the conformance suite requires only the port. */
-export const createMemoryStore = (): EventStore => {
+/**
+ * A minimal event store for testing code that uses the port. It also shows that the conformance suite requires only the port.
+ * @param options.alwaysDeduplicates If false, an append to the end of a stream can store an ID again, as on EventStoreDB.
+ */
+export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStore => {
   const log: RecordedEvent[] = []
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
@@ -54,7 +57,7 @@ export const createMemoryStore = (): EventStore => {
   return {
     engine: 'memory',
     invalidation: new CacheInvalidation(),
-    alwaysDeduplicates: true,
+    alwaysDeduplicates,
     revisionOf: (stream) => {
       assertOpen()
       return getStreamEvents(stream).length - 1
@@ -65,10 +68,11 @@ export const createMemoryStore = (): EventStore => {
       const storedEvents = getStreamEvents(stream)
       const lastRevision = storedEvents.length - 1
       const revisionById = new Map(storedEvents.map(({ id, revision }) => [id, revision]))
+      const checksIds = alwaysDeduplicates || (expected !== 'any' && expected !== lastRevision)
       const verdict = checkAppend(
         expected,
         lastRevision,
-        events.map(({ id }) => revisionById.get(id)),
+        events.map(({ id }) => (checksIds ? revisionById.get(id) : undefined)),
       )
       if (verdict.kind === 'conflict') {
         return { ok: false, expected, actual: lastRevision }

@@ -1,15 +1,16 @@
 import { hash } from 'node:crypto'
 import { createKeyedBatcher } from '#async'
 import { memberStateCallbackType, toCanonicalCommand } from '#live-engine'
-import { chunkForAppend, createDeduplicatingAppender, StreamAccessDeniedError, StreamDeleted, type DeduplicatingAppender } from '#store'
+import { chunkForAppend, StreamAccessDeniedError, StreamDeleted } from '#store'
 import { Admission, type AdmissionDeps } from '../admission/admission.js'
 import type { Exclusion } from '../admission/candidate.js'
 import type { EnvelopeContext } from '../envelope.js'
 import { appendOnAirEvents, type OnAirAppenderDeps } from '../on-air/append-on-air.js'
 import { quarantinePrefix } from '../streams.js'
 import { appendFacts, type FactAppenderDeps } from './append-facts.js'
+import { createRawCallbackAppender } from './append-raw-callbacks.js'
 import { getEvidence, getStreamName, measureWrite, toCandidate, type CallbackWrite } from './callback-write.js'
-import { getRawCallbackStreamName, toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'
+import { getRawCallbackStreamName, type PassthroughCallback } from './raw-callback.js'
 import type { CallbackReceipt } from './receipt.js'
 import { retryIfDenied } from './retry-if-denied.js'
 
@@ -30,9 +31,7 @@ class AdmissionOutdatedError extends Error {}
  */
 export class CallbackWriter {
   private readonly admission: Admission
-  private readonly appendOnce: DeduplicatingAppender
-  /** Does not look for duplicates, which on EventStoreDB requires reading the whole stream. */
-  private readonly appendNew: DeduplicatingAppender
+  private readonly appendRaw: ReturnType<typeof createRawCallbackAppender>
   private readonly writeBatched = createKeyedBatcher(async (stream: string, calls: readonly (readonly CallbackWrite[])[]) => {
     const receipts: CallbackReceipt[] = []
     for (const chunk of chunkForAppend(calls.flat(), measureWrite)) {
@@ -43,8 +42,7 @@ export class CallbackWriter {
 
   constructor(private readonly deps: CallbackWriterDeps) {
     this.admission = new Admission(deps)
-    this.appendOnce = createDeduplicatingAppender(deps.store)
-    this.appendNew = createDeduplicatingAppender(deps.store, { repeats: false })
+    this.appendRaw = createRawCallbackAppender(deps)
   }
 
   /**
@@ -138,20 +136,18 @@ export class CallbackWriter {
     }
     assertAdmitted()
     const callbacks = writes.filter((write) => 'callback' in write)
-    const events = callbacks.map((callback) => toRawCallbackEvent(this.deps, callback))
-    await (callbacks.every(({ isNew }) => isNew) ? this.appendNew(stream, events) : this.appendOnce(stream, events))
+    await this.appendRaw(stream, callbacks)
     return callbacks.map(toReceipt)
   }
 
   private async appendToQuarantine(callback: PassthroughCallback): Promise<CallbackReceipt> {
-    const events = [toRawCallbackEvent(this.deps, callback)]
     try {
-      await this.appendOnce(getRawCallbackStreamName(callback), events)
+      await this.appendRaw(getRawCallbackStreamName(callback), [callback])
     } catch (error) {
       if (!isStreamUnwritable(error)) {
         throw error
       }
-      await this.appendOnce(fallbackQuarantineStream, events)
+      await this.appendRaw(fallbackQuarantineStream, [callback])
     }
     return toReceipt(callback)
   }
