@@ -9,6 +9,7 @@ export {
   importedCallbackSource,
   type CallbackRoomEvent,
   type CallbackReader,
+  type CallbackReaderOptions,
   type ParsedCallback,
   type RawCallback,
 } from './callbacks/read-callback.js'

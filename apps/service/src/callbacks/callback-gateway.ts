@@ -34,8 +34,17 @@ export class CallbackGateway {
     const { live, proxy, dataDir } = settings
     const { now } = this.clock
     const logger = rootLogger.child({ context: 'callbacks' })
-    this.read = createCallbackReader({ ...live, keep: live.callbackKeep, isPlausible: isPlausibleTime })
-    this.intake = new CallbackIntake({ inbox, read: this.read, now, sdkAppId: live.sdkAppId, logger, onDrained: this.handleDrained })
+    const parsing = { adminAccount: live.adminAccount, keep: live.callbackKeep, recordOnAir: live.recordOnAir }
+    this.read = createCallbackReader({ ...parsing, sdkAppId: live.sdkAppId, isPlausible: isPlausibleTime })
+    this.intake = new CallbackIntake({
+      inbox,
+      read: this.read,
+      settings: parsing,
+      now,
+      sdkAppId: live.sdkAppId,
+      logger,
+      onDrained: this.handleDrained,
+    })
     this.forwarders = live.callbackForwardUrls.map(
       (url) => new InboxForwarder({ url, proxy, inbox, logger, onAttempt: recordForwardingAttempt }),
     )

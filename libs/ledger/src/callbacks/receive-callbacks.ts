@@ -44,7 +44,10 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     const writes = callbacks.map(toCallbackWrite).filter((write) => write !== undefined)
     switch (writes[0]?.kind) {
       case 'fact':
-        return recordFacts(writes.filter((write) => write.kind === 'fact'))
+        return recordFacts(
+          writes.filter((write) => write.kind === 'fact'),
+          isBulk,
+        )
       case 'on-air':
         return recordOnAir(
           callbacks,
@@ -59,9 +62,13 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     }
   }
 
-  const recordFacts = async (writes: readonly Extract<CallbackWrite, { kind: 'fact' }>[]): Promise<readonly CallbackReceipt[]> => {
+  const recordFacts = async (
+    writes: readonly Extract<CallbackWrite, { kind: 'fact' }>[],
+    isBulk: boolean,
+  ): Promise<readonly CallbackReceipt[]> => {
     const receipts = await writer.write(writes)
-    if (deps.recordOnAir) {
+    // A backlog can have on-air callbacks from a process with other settings.
+    if (deps.recordOnAir || isBulk) {
       const facts = writes.filter((_, index) => isInStream(receipts[index]!)).map(({ fact }) => fact.fact)
       await presence.addParticipants(writes[0]!.fact.fact.data.roomId, [...new Set(listOwners(facts))])
     }

@@ -10,7 +10,7 @@ import { getCallbackLane, parseCallback, toCallbackWrite, type IncomingCallback 
 import type { CallbackReceipt } from '../callbacks/receipt.js'
 import type { CallbackReceiver } from '../callbacks/receive-callbacks.js'
 import { drainInbox, type DrainedCallback } from './drain-inbox.js'
-import type { NewInboxEntry } from './inbox-file.js'
+import type { NewInboxEntry, ParsingSettings } from './inbox-file.js'
 import type { Inbox } from './inbox.js'
 
 export type IntakeReceipt = CallbackReceipt | { readonly kind: 'inbox'; readonly isBodyOmitted: boolean }
@@ -18,6 +18,8 @@ export type IntakeReceipt = CallbackReceipt | { readonly kind: 'inbox'; readonly
 export interface CallbackIntakeDeps {
   readonly inbox: Inbox
   readonly read: CallbackReader
+  /** The settings of `read`. */
+  readonly settings: ParsingSettings
   readonly now: () => string
   readonly sdkAppId: number
   readonly logger: Logger
@@ -188,7 +190,7 @@ export class CallbackIntake {
   }
 
   private async divert(callback: PendingCallback): Promise<IntakeReceipt> {
-    const entry = toInboxEntry(callback, this.deps.sdkAppId)
+    const entry = toInboxEntry(callback, this.deps)
     try {
       await this.deps.inbox.add(entry)
       return { kind: 'inbox', isBodyOmitted: entry.forwarding === undefined }
@@ -231,7 +233,7 @@ export class CallbackIntake {
   }
 }
 
-const toInboxEntry = ({ incoming, parsed, receivedAt }: PendingCallback, sdkAppId: number): NewInboxEntry => {
+const toInboxEntry = ({ incoming, parsed, receivedAt }: PendingCallback, { sdkAppId, settings }: CallbackIntakeDeps): NewInboxEntry => {
   const write = toCallbackWrite(parsed)
   // A member callback is stored with its body, and therefore forwarded durably, only if it is kept.
   const evidence = (write && getEvidence(write)) ?? (parsed.kind === 'kept' ? parsed.callback : undefined)
@@ -240,6 +242,7 @@ const toInboxEntry = ({ incoming, parsed, receivedAt }: PendingCallback, sdkAppI
   const body = typeof incoming.body === 'string' ? incoming.body : Buffer.from(incoming.body).toString()
   return {
     sdkAppId,
+    settings,
     callback: { ...incoming, body, receivedAt, request, isNew: undefined },
     forwarding: request && { lane: getCallbackLane(parsed), key: getForwardingKey(evidence) },
   }

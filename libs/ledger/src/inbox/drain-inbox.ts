@@ -9,6 +9,7 @@ import type { CallbackReceiver } from '../callbacks/receive-callbacks.js'
 import { retryIfDenied } from '../callbacks/retry-if-denied.js'
 import type { InboxEntry } from './inbox-file.js'
 import type { Inbox } from './inbox.js'
+import { parseEntry } from './parse-entry.js'
 
 export interface DrainedCallback extends InboxEntry {
   readonly receipt: CallbackReceipt
@@ -50,7 +51,7 @@ export const drainInbox = async (options: DrainOptions): Promise<void> => {
     if (entries.length === inbox.backlog.waiting) {
       options.onLastPage?.()
     }
-    const callbacks = entries.map(({ callback }) => receiver.parse(callback))
+    const callbacks = entries.map((entry) => parseEntry(entry, receiver))
     const receipts = new Map<ParsedCallback, CallbackReceipt>()
     for (const [index, callback] of callbacks.entries()) {
       const receivedFor = entries[index]!.sdkAppId

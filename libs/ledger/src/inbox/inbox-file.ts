@@ -2,6 +2,7 @@ import { closeSync, existsSync, openSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync, type SQLOutputValue } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
+import type { CallbackReaderOptions } from '#live-engine'
 import { getSqliteResultCode, inTransaction, isSqliteCorruptionError } from '#store/sqlite-file'
 import type { IncomingCallback } from '../callbacks/parse-callback.js'
 
@@ -12,8 +13,13 @@ export interface InboxBacklog {
   readonly oldestReceivedAt: string | null
 }
 
+/** The settings that decide whether and how a callback is stored. */
+export type ParsingSettings = Required<Pick<CallbackReaderOptions, 'adminAccount' | 'keep' | 'recordOnAir'>>
+
 export interface NewInboxEntry {
   readonly sdkAppId: number
+  /** The settings of the process that accepted the callback. Entries of version 0.3.0 have none. */
+  readonly settings?: ParsingSettings
   readonly callback: IncomingCallback & { readonly body: string; readonly receivedAt: string }
   /** Set if the callback is forwarded from the inbox. A lane is forwarded in order, and duplicates have the same key. */
   readonly forwarding?: { readonly lane: string; readonly key: string } | undefined

@@ -23,8 +23,9 @@ export const openIntake = (dataDir: string, { maxBytes = 64 * 1024 * 1024, sdkAp
   const messages: string[] = []
   const logger = collectMessages(messages)
   const inbox = new Inbox({ dataDir, maxBytes, logger })
-  const read = createCallbackReader({ sdkAppId, adminAccount: 'admin', keep: [giftHook], recordOnAir: true, isPlausible: isPlausibleTime })
-  const intake = new CallbackIntake({ inbox, read, now, sdkAppId, logger })
+  const settings = { adminAccount: 'admin', keep: [giftHook], recordOnAir: true }
+  const read = createCallbackReader({ ...settings, sdkAppId, isPlausible: isPlausibleTime })
+  const intake = new CallbackIntake({ inbox, read, settings, now, sdkAppId, logger })
   const close = async (): Promise<void> => {
     await intake.stop()
     await inbox.close()

@@ -15,8 +15,8 @@ const create = (roomId: string) => buildCreateCallback(roomId, 'anna', time)
 const listStreams = (store: EventStore) => Array.fromAsync(store.readAll(), ({ stream }) => stream)
 
 type Append = () => ReturnType<EventStore['append']>
-const createStore = (intercept: (append: Append, stream: string) => ReturnType<Append>): EventStore => {
-  const store = createMemoryStore()
+const createStore = (options: object, intercept: (append: Append, stream: string) => ReturnType<Append>): EventStore => {
+  const store = createMemoryStore(options)
   return { ...store, append: (stream, ...rest) => intercept(() => store.append(stream, ...rest), stream) }
 }
 
@@ -25,7 +25,7 @@ describe('the callback intake', () => {
     const dataDir = createDataDir()
     const { send, start } = openIntake(dataDir)
     start(
-      createStore(async (append) => {
+      createStore({}, async (append) => {
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200)
         await new Promise((resolve) => setTimeout(resolve, 1))
         return append()
@@ -34,130 +34,6 @@ describe('the callback intake', () => {
 
     expect(await send(create('a'))).toMatchObject({ kind: 'recorded' })
     expect(existsSync(getInboxPath(dataDir))).toBe(false)
-  })
-
-  it('records a callback once if its slow append succeeds after it went to the inbox', async () => {
-    const thaw = Promise.withResolvers<void>()
-    const store = createStore((append) => thaw.promise.then(append))
-    const { send, start, intake } = openIntake(createDataDir())
-    start(store)
-
-    const receipts = await Promise.all([send(create('a')), send({ CallbackCommand: giftHook }, { occurrence: 'first', isNew: true })])
-    thaw.resolve()
-    await intake.flush()
-
-    expect(receipts).toMatchObject([{ kind: 'inbox' }, { kind: 'inbox' }])
-    expect((await listStreams(store)).toSorted()).toEqual([`callbackKept-${giftHook}`, 'room-a'])
-  })
-
-  it('records every callback once and in order, whichever appends fail and wherever the process restarts', async () => {
-    const step = fc.record({ room: fc.constantFrom('a', 'b', 'c'), restarts: fc.boolean(), repeats: fc.boolean() })
-    const faults = fc.array(fc.constantFrom('none', 'before', 'after'), { maxLength: 6 })
-    const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), faults, async (steps, [...remainingFaults]) => {
-      const store = createStore(async (append) => {
-        const fault = remainingFaults.shift() ?? 'none'
-        const result = fault === 'before' ? undefined : await append()
-        return fault === 'none' ? result! : Promise.reject(new StoreUnavailableError('down'))
-      })
-      const dataDir = createDataDir()
-      let instance = openIntake(dataDir)
-      const restart = async (): Promise<void> => {
-        await instance.close()
-        instance = openIntake(dataDir)
-        instance.start(store)
-      }
-      for (const [index, { room, restarts, repeats }] of steps.entries()) {
-        await (restarts ? restart() : undefined)
-        const body = buildSeatsCallback(room, { 0: 'anna' }, time + index)
-        await Promise.all([instance.send(body), repeats && instance.send(body)])
-      }
-      while (instance.inbox.hasBacklog) {
-        await restart()
-        await new Promise((resolve) => setImmediate(resolve))
-      }
-
-      const times = await Array.fromAsync(store.readAll(), ({ metadata }) => Date.parse(String(metadata['occurredAt'])) - time)
-      expect(times).toEqual([...steps.keys()])
-    })
-    await fc.assert(property, { numRuns: 25 })
-  })
-
-  it("keeps each room's order in a long backlog, and returns to the store under steady traffic", async () => {
-    const store = createMemoryStore()
-    const { send, start } = openIntake(createDataDir())
-    let count = 0
-    const sendNext = () => send(buildSeatsCallback(`room${count % 3}`, { 0: 'anna' }, time + count++))
-    await Promise.all(Array.from({ length: 1_000 }, sendNext))
-
-    start(store)
-    while ((await sendNext()).kind === 'inbox') {
-      expect(count).toBeLessThan(5_000)
-    }
-
-    const times = await Array.fromAsync(store.readStream('onAir-room0'), ({ metadata }) => String(metadata['occurredAt']))
-    expect(times).toEqual(times.toSorted())
-    expect(await listStreams(store)).toHaveLength(count)
-  })
-
-  it.each([
-    ['rejects its event', /^room-bad/, new TypeError('invalid'), 'Live.CallbackAfterCreateRoom'],
-    ['has lost its stream and its quarantine', /^room-bad|CreateRoom$/, new StreamDeleted('bad'), 'unwritable'],
-  ])('quarantines a callback and drains the rest if the store %s', async (_, badStreams, error, quarantine) => {
-    const store = createStore((append, stream) => (badStreams.test(stream) ? Promise.reject(error) : append()))
-    const { send, start, intake } = openIntake(createDataDir())
-    await Promise.all(['a', 'bad', 'b'].map((roomId) => send(create(roomId))))
-
-    start(store)
-    await intake.flush()
-
-    expect(await listStreams(store)).toEqual(['room-a', `callbackQuarantine-${quarantine}`, 'room-b'])
-  })
-
-  it('quarantines a member callback without its body, and drains the rest, if an ACL denies access to its room', async () => {
-    const store = createMemoryStore()
-    const { send, start, intake } = openIntake(createDataDir())
-    await Promise.all([send(buildMemberCallback('denied', 'Enter', ['passer-by'], time)), send(create('b'))])
-
-    start({
-      ...store,
-      readStream: (stream, options) => {
-        if (stream === 'room-denied') {
-          throw new StreamAccessDeniedError(stream, 'Access denied')
-        }
-        return store.readStream(stream, options)
-      },
-    })
-    await intake.flush()
-
-    expect(await listStreams(store)).toEqual([expect.stringMatching(/^callbackQuarantine-/), 'room-b'])
-    expect(JSON.stringify(await Array.fromAsync(store.readAll(), ({ data, metadata }) => [data, metadata]))).not.toContain('passer-by')
-  })
-
-  it('drops the callbacks that are erased during a drain, and scans the log only once', async () => {
-    const erase = async (roomId: string): Promise<void> => {
-      const metadata = { source: 'callback', occurredAt: new Date(time).toISOString(), actor: { id: 'erased:1' }, erasure: { id: roomId } }
-      await store.append(`room-${roomId}`, [{ id: randomUUID(), type: 'RoomCreated', data: { roomId }, metadata }], 'any')
-      await store.append('erasing', [createNonRoomEvent('ErasureBegun', { erasureId: roomId }, now())], 'any')
-      store.invalidation.invalidate([`room-${roomId}`])
-    }
-    // Rooms 0 and 20 begin the first two pages.
-    const store = createStore(async (append, stream) => {
-      if (stream === 'room-0' || stream === 'room-20') {
-        await erase(stream === 'room-0' ? 'a_erased:1' : 'b_erased:2')
-      }
-      return append()
-    })
-    const readAll = vi.spyOn(store, 'readAll')
-    const { send, start, intake } = openIntake(createDataDir())
-    const roomIds = [...Array.from({ length: 40 }, (_, index) => String(index)), 'a_anna', 'b_anna']
-    await Promise.all(roomIds.map((roomId) => send(create(roomId))))
-
-    start(store)
-    await intake.flush()
-
-    const scanCount = readAll.mock.calls.length
-    expect((await listStreams(store)).filter((stream) => stream.includes('anna'))).toEqual([])
-    expect(scanCount).toBe(1)
   })
 
   it('moves callbacks to the inbox after 200 ms while an erasure locks a stream', async () => {
@@ -216,5 +92,148 @@ describe('the callback intake', () => {
     await intake.flush()
 
     expect(await listStreams(store)).toEqual(['callbackQuarantine-Live.CallbackAfterCreateRoom'])
+  })
+})
+
+describe.each([{ alwaysDeduplicates: true }, { alwaysDeduplicates: false }])('the callback intake on a store with %j', (storeOptions) => {
+  it('records a gift once if its append succeeded without a response, and the process restarted', async () => {
+    const [dataDir, store] = [createDataDir(), createMemoryStore(storeOptions)]
+    const first = openIntake(dataDir)
+    first.start({ ...store, append: (...args) => store.append(...args).then(() => new Promise(() => undefined)) })
+    void first.send({ CallbackCommand: giftHook }, { occurrence: 'first', isNew: true })
+    await expect.poll(() => listStreams(store)).toHaveLength(1)
+    await first.close()
+    await store.append(`callbackKept-${giftHook}`, [createNonRoomEvent('CallbackKept', {}, now())], 'any')
+
+    const { start, intake, inbox } = openIntake(dataDir)
+    expect(inbox.backlog.waiting).toBe(1)
+    start(store)
+    await intake.flush()
+
+    expect(await listStreams(store)).toHaveLength(2)
+  })
+
+  it('records a callback once if its slow append succeeds after it went to the inbox', async () => {
+    const thaw = Promise.withResolvers<void>()
+    const store = createStore(storeOptions, (append) => thaw.promise.then(append))
+    const { send, start, intake } = openIntake(createDataDir())
+    start(store)
+
+    const receipts = await Promise.all([send(create('a')), send({ CallbackCommand: giftHook }, { occurrence: 'first', isNew: true })])
+    thaw.resolve()
+    await intake.flush()
+
+    expect(receipts).toMatchObject([{ kind: 'inbox' }, { kind: 'inbox' }])
+    expect((await listStreams(store)).toSorted()).toEqual([`callbackKept-${giftHook}`, 'room-a'])
+  })
+
+  it('records every callback once and in order, whichever appends fail and wherever the process restarts', async () => {
+    const step = fc.record({ room: fc.constantFrom('a', 'b', 'c'), restarts: fc.boolean(), repeats: fc.boolean() })
+    const faults = fc.array(fc.constantFrom('none', 'before', 'after'), { maxLength: 6 })
+    const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), faults, async (steps, [...remainingFaults]) => {
+      const store = createStore(storeOptions, async (append) => {
+        const fault = remainingFaults.shift() ?? 'none'
+        const result = fault === 'before' ? undefined : await append()
+        return fault === 'none' ? result! : Promise.reject(new StoreUnavailableError('down'))
+      })
+      const dataDir = createDataDir()
+      let instance = openIntake(dataDir)
+      const restart = async (): Promise<void> => {
+        await instance.close()
+        instance = openIntake(dataDir)
+        instance.start(store)
+      }
+      for (const [index, { room, restarts, repeats }] of steps.entries()) {
+        await (restarts ? restart() : undefined)
+        const body = buildSeatsCallback(room, { 0: 'anna' }, time + index)
+        await Promise.all([instance.send(body), repeats && instance.send(body)])
+      }
+      while (instance.inbox.hasBacklog) {
+        await restart()
+        await new Promise((resolve) => setImmediate(resolve))
+      }
+
+      const times = await Array.fromAsync(store.readAll(), ({ metadata }) => Date.parse(String(metadata['occurredAt'])) - time)
+      expect(times).toEqual([...steps.keys()])
+    })
+    await fc.assert(property, { numRuns: 25 })
+  })
+
+  it("keeps each room's order in a long backlog, and returns to the store under steady traffic", async () => {
+    const store = createMemoryStore(storeOptions)
+    const { send, start } = openIntake(createDataDir())
+    let count = 0
+    const sendNext = () => send(buildSeatsCallback(`room${count % 3}`, { 0: 'anna' }, time + count++))
+    await Promise.all(Array.from({ length: 1_000 }, sendNext))
+
+    start(store)
+    while ((await sendNext()).kind === 'inbox') {
+      expect(count).toBeLessThan(5_000)
+    }
+
+    const times = await Array.fromAsync(store.readStream('onAir-room0'), ({ metadata }) => String(metadata['occurredAt']))
+    expect(times).toEqual(times.toSorted())
+    expect(await listStreams(store)).toHaveLength(count)
+  })
+
+  it.each([
+    ['rejects its event', /^room-bad/, new TypeError('invalid'), 'Live.CallbackAfterCreateRoom'],
+    ['has lost its stream and its quarantine', /^room-bad|CreateRoom$/, new StreamDeleted('bad'), 'unwritable'],
+  ])('quarantines a callback and drains the rest if the store %s', async (_, badStreams, error, quarantine) => {
+    const store = createStore(storeOptions, (append, stream) => (badStreams.test(stream) ? Promise.reject(error) : append()))
+    const { send, start, intake } = openIntake(createDataDir())
+    await Promise.all(['a', 'bad', 'b'].map((roomId) => send(create(roomId))))
+
+    start(store)
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual(['room-a', `callbackQuarantine-${quarantine}`, 'room-b'])
+  })
+
+  it('quarantines a member callback without its body, and drains the rest, if an ACL denies access to its room', async () => {
+    const store = createMemoryStore(storeOptions)
+    const { send, start, intake } = openIntake(createDataDir())
+    await Promise.all([send(buildMemberCallback('denied', 'Enter', ['passer-by'], time)), send(create('b'))])
+
+    start({
+      ...store,
+      readStream: (stream, options) => {
+        if (stream === 'room-denied') {
+          throw new StreamAccessDeniedError(stream, 'Access denied')
+        }
+        return store.readStream(stream, options)
+      },
+    })
+    await intake.flush()
+
+    expect(await listStreams(store)).toEqual([expect.stringMatching(/^callbackQuarantine-/), 'room-b'])
+    expect(JSON.stringify(await Array.fromAsync(store.readAll(), ({ data, metadata }) => [data, metadata]))).not.toContain('passer-by')
+  })
+
+  it('drops the callbacks that are erased during a drain, and scans the log only once', async () => {
+    const erase = async (roomId: string): Promise<void> => {
+      const metadata = { source: 'callback', occurredAt: new Date(time).toISOString(), actor: { id: 'erased:1' }, erasure: { id: roomId } }
+      await store.append(`room-${roomId}`, [{ id: randomUUID(), type: 'RoomCreated', data: { roomId }, metadata }], 'any')
+      await store.append('erasing', [createNonRoomEvent('ErasureBegun', { erasureId: roomId }, now())], 'any')
+      store.invalidation.invalidate([`room-${roomId}`])
+    }
+    // Rooms 0 and 20 begin the first two pages.
+    const store = createStore(storeOptions, async (append, stream) => {
+      if (stream === 'room-0' || stream === 'room-20') {
+        await erase(stream === 'room-0' ? 'a_erased:1' : 'b_erased:2')
+      }
+      return append()
+    })
+    const readAll = vi.spyOn(store, 'readAll')
+    const { send, start, intake } = openIntake(createDataDir())
+    const roomIds = [...Array.from({ length: 40 }, (_, index) => String(index)), 'a_anna', 'b_anna']
+    await Promise.all(roomIds.map((roomId) => send(create(roomId))))
+
+    start(store)
+    await intake.flush()
+
+    const scanCount = readAll.mock.calls.length
+    expect((await listStreams(store)).filter((stream) => stream.includes('anna'))).toEqual([])
+    expect(scanCount).toBe(1)
   })
 })
