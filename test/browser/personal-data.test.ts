@@ -1,5 +1,8 @@
 import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { pauseRetention } from '#ledger'
+import { openSqliteEventStore } from '#store/sqlite'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
@@ -44,13 +47,19 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       const holdsPage = await openConsole(setup.browser, setup.world, '/audit/legal-holds')
       await holdsPage.getByRole('button', { name: 'Place hold' }).click()
       await holdsPage.getByLabel('Applies to').selectOption('Account')
-      await holdsPage.getByRole('textbox', { name: 'Account' }).fill('frank')
+      await holdsPage.getByRole('textbox', { name: 'Account' }).fill('frnak')
       await holdsPage.getByLabel('Reason').fill('Case 12')
+      await holdsPage.getByRole('radio', { name: /Only its broadcasts.*Nothing matches/ }).waitFor()
+      await holdsPage.getByRole('textbox', { name: 'Account' }).fill('frank ')
+      await holdsPage.getByLabel('Reason').focus()
+      await holdsPage.getByRole('radio', { name: /Only its broadcasts.*1 broadcast in 1 room/ }).check()
+      await expectAccessible(holdsPage)
       await getSubmitButton(holdsPage).click()
-      await holdsPage.getByRole('row', { name: /frank.*Case 12.*Active/ }).waitFor()
+      await holdsPage.getByRole('row', { name: /frank.*1 room.*Only its broadcasts.*Case 12.*Active/ }).waitFor()
       await expectAccessible(holdsPage)
 
       const { page, dialog } = await openDialog('frank')
+      await dialog.getByRole('link', { name: 'gone' }).waitFor()
       await dialog.getByRole('link', { name: 'View 1 hold' }).click()
       await page.getByRole('button', { name: 'Release' }).click()
       await page.getByLabel('Reason').fill('Settled')
@@ -83,6 +92,21 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
       expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', reason: 'The final reason' }])
       expect([(await getRoom('gone')).owner, (await getRoom('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
+    })
+
+    it('says why retention is paused, and resumes it', async () => {
+      const { world, browser } = setup
+      await world.restart({ RETENTION_DAYS: '30' }, async () => {
+        const store = await openSqliteEventStore(join(world.directory, 'room-ledger.db'))
+        await pauseRetention(store, 'restored', () => new Date().toISOString()).finally(() => store.close())
+      })
+      const page = await openConsole(browser, world, '/health')
+      await page.getByText('A restore could not carry over the legal holds').waitFor()
+      await expectAccessible(page)
+      await page.getByRole('button', { name: 'Resume retention' }).click()
+      await page.getByLabel('Reason').fill('No holds were lost')
+      await getSubmitButton(page).click()
+      await page.getByText('retention is paused').waitFor({ state: 'detached' })
     })
 
     it('lists the erasure, and downloads a receipt that does not name the account', async () => {

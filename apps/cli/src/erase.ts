@@ -68,7 +68,10 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     const retention = createRetentionService({ ...rewriteDeps, days: 0 }, runner)
     exiting.signal.addEventListener('abort', () => void retention.stop())
     const { adminAccount } = settings.live
-    const erasures = createAccountErasureService({ ...rewriteDeps, adminAccount, loadCursorEncoder: feed.getCursorEncoder }, runner)
+    const erasures = createAccountErasureService(
+      { ...rewriteDeps, adminAccount, recordsOnAir: settings.live.recordOnAir, loadCursorEncoder: feed.getCursorEncoder },
+      runner,
+    )
     if (!options.dryRun) {
       // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
       await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume())
@@ -188,10 +191,11 @@ interface Rejection {
 
 const explainRejection = ({ refused, roomIds, holdIds }: Rejection): string => {
   if (holdIds) {
-    return `The erasure would change events that are under a legal hold: ${holdIds.join(', ')}. Run the command again after the release.`
+    const rooms = roomIds?.length ? ` The rooms are: ${roomIds.join(', ')}.` : ''
+    return `The erasure would change events that are under a legal hold: ${holdIds.join(', ')}.${rooms} Run the command again after the release.`
   }
   if (roomIds) {
-    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
+    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first, or remove the account from their seats and admins.`
   }
   return refused === 'admin-account'
     ? 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.'

@@ -122,6 +122,7 @@ const problem: JsonSchema = {
     inboxBacklog: inboxBacklogSchema,
     errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
+    roomIds: { type: 'array', items: text, description: 'The first rooms in which a hold or a live broadcast prevents an erasure.' },
     holdIds: { type: 'array', items: text, description: 'The legal holds that prevent an erasure.' },
     operationId: { ...text, description: 'Present if the command was recorded as an operation before it was rejected.' },
   },

@@ -190,7 +190,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
     responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
     problems: ['account-in-use', 'legal-hold', 'not-caught-up'],
   },
-  placeLegalHold: { responses: { 201: [] }, problems: ['erasure-running'] },
+  placeLegalHold: { responses: { 200: [], 201: [] }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,
   getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },

@@ -47,7 +47,9 @@ type WithFeedEvents<Body> = Body extends Schemas['EventsPage'] ? Omit<Body, 'eve
 export type OperationResult<Id extends OperationId> =
   typeof routes extends Record<Id, { isStream: true }>
     ? ReadableStream<Uint8Array>
-    : ParsedBody<SuccessResponse<operations[Id]['responses']>>
+    : Id extends 'placeLegalHold'
+      ? Schemas['LegalHold']
+      : ParsedBody<SuccessResponse<operations[Id]['responses']>>
 
 /** The arguments of a client method. `params` is optional if the operation has no required parameters. */
 export type OperationArguments<Id extends OperationId, Params = OperationParams<Id>> = {} extends Params
@@ -60,7 +62,15 @@ type CsvMethod<Id extends OperationId> = (params: OperationParams<Id> & { format
 
 type JsonOrCsvResponses = { 200: { content: { 'application/json': unknown; 'text/csv': unknown } } }
 
-export type OperationMethods = {
+/** A dry run places no hold, so its result lacks the fields that every real hold has. */
+interface HoldDryRunMethod {
+  readonly placeLegalHold: (
+    params: OperationParams<'placeLegalHold'> & { dryRun: true },
+    options?: RequestOptions<'placeLegalHold'>,
+  ) => Promise<Schemas['PlacedHold']>
+}
+
+export type OperationMethods = HoldDryRunMethod & {
   readonly [Id in OperationId]: operations[Id]['responses'] extends JsonOrCsvResponses ? CsvMethod<Id> & Method<Id> : Method<Id>
 }
 

@@ -47,7 +47,7 @@ const startCursor = 'start'
 export const nowCursor = 'now'
 
 /** The maximum expected clock difference between instances. */
-const maxClockSkewMs = 60_000
+export const maxClockSkewMs = 60_000
 
 /** Returns an event's recording time. Returns 0 if another program wrote the event, because the timestamp cannot be trusted then. */
 const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>

@@ -76,6 +76,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     isParticipant: (roomId: string, account: string) => tryRead((reader) => reader.isParticipant(roomId, account)),
     /** Runs a lookup in the indexed on-air events. Returns undefined if the index is unavailable. */
     readOnAirHistory: <Result>(run: (history: OnAirHistoryReader) => Result) => tryRead((reader) => run(reader.onAirHistory())),
+    listRoomsOfAccounts: query('listRoomsOfAccounts'),
     listParticipants: query('listParticipants'),
     /** Returns the highest participant ID, or undefined if the index is unavailable. */
     lastParticipantId: () => tryRead((reader) => reader.lastParticipantId()),

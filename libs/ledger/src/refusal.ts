@@ -25,7 +25,7 @@ interface Refusals {
   /** The account is the one that this service uses to call the vendor. */
   'admin-account': object
   /** An erasure would change events that these legal holds cover. */
-  'legal-hold': { readonly holdIds: readonly string[] }
+  'legal-hold': { readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
   /** A legal hold would cover events that this erasure is changing. */
   'erasure-running': { readonly erasureId: string }
   /** An erasure or a retention batch has not written all its records yet. */

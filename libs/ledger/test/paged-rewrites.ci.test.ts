@@ -64,6 +64,21 @@ describe('a room that takes several pages', () => {
     },
   )
 
+  it('starts again without a gap if it is created between two attempts to expire it', async () => {
+    const fixture = await openErasureFixture()
+    await recordLongLife(fixture, 'show', 1_100)
+    const { faultyStore, hasFailed } = withWriteFault(fixture.store, { write: 3, when: 'before' })
+    const { retention, runner } = createInstance(fixture, faultyStore, ['show'])
+    retention.start()
+    await expect.poll(hasFailed, pollOptions).toBe(true)
+    await retention.stop()
+    await Promise.all([
+      appendDrafts(fixture.store, 'room-show', [['RoomCreated', { roomId: 'show', owner: 'ben', info: {} }, 200]]),
+      runner.resume(),
+    ])
+    expect(await Array.fromAsync(fixture.store.readStream('room-show'))).toMatchObject([{ revision: 0 }])
+  })
+
   it('starts again under its old name if it is created during the rename', async () => {
     const fixture = await openErasureFixture()
     const { store, account } = fixture

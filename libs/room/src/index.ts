@@ -41,6 +41,7 @@ export * from './anomalies/room-anomalies.js'
 export * from './anomalies/new-anomalies.js'
 // Broadcasts: the periods from a room's creation to its destruction.
 export * from './broadcasts.js'
+export * from './life-lookup.js'
 export * from './known-periods.js'
 export * from './broadcast-view.js'
 export * from './intervals.js'

@@ -77,8 +77,7 @@ describe('an erasure interrupted by a store failure', () => {
           let activePauses = 0
           const withDeliveriesPaused = async (task: () => Promise<void>): Promise<void> => {
             activePauses += 1
-            await task()
-            activePauses -= 1
+            await task().finally(() => (activePauses -= 1))
           }
           const onErased = vi.fn<(account: string) => Promise<void>>()
           const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused, onErased })
@@ -111,13 +110,13 @@ describe('an erasure interrupted by a store failure', () => {
     )
   })
 
-  it('keeps running with deliveries paused until the store recovers, and also erases data written in the meantime', async () => {
+  it('keeps running with its rooms paused until the store recovers, and also erases data written in the meantime', async () => {
     const fixture = await openErasureFixture()
     const { account, recordFact, append } = fixture
     const { traces, sharedId } = await seedAccountData(fixture)
     const { faultyStore, repair } = withWriteFault(fixture.store, { write: 3, when: 'before', isPersistent: true })
     const resumed = vi.fn<() => void>()
-    const erasures = createErasures(faultyStore, fixture, { withDeliveriesPaused: (task) => task().then(resumed) })
+    const erasures = createErasures(faultyStore, fixture, { pauseLanes: () => ({ [Symbol.asyncDispose]: async () => resumed() }) })
     await expect(erasures.erase(buildRequest(fixture))).rejects.toThrow('injected fault')
 
     const [running] = await listFixtureErasures(erasures, fixture)

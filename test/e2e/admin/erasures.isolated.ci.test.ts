@@ -321,7 +321,7 @@ describe('the retention job', () => {
       () => get('/v1/status'),
       (status) => status.retention.rooms === 1,
     )
-    expect(retention).toEqual({ days: 30, before: expect.any(String), rooms: 1, paused: null })
+    expect(retention).toEqual({ days: 30, before: expect.any(String), rooms: 1 })
     await world.api('get', '/v1/rooms/old').expect(404)
     const getSortedIds = (items: { roomId: string }[]) => items.map(({ roomId }) => roomId).toSorted()
     expect(getSortedIds((await get('/v1/rooms')).items)).toEqual(['running', 'young'])

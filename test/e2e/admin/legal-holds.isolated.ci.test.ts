@@ -58,6 +58,7 @@ describe('legal holds', () => {
       placedBy: { kind: 'apiKey', id: 'all' },
       placedAt: expect.any(String),
       releasedAt: null,
+      covers: { rooms: 1 },
     })
     expect(await downloadAndVerifyExport(world, '?types=LegalHoldPlaced')).toMatchObject({ ok: true, events: 2 })
     expect(JSON.stringify(await get('/v1/audit/access-log'))).toContain('/v1/legal-holds')

@@ -46,7 +46,7 @@ it('keeps a recent erasure notice and a recent request of an expired room, until
   await world.api('delete', '/v1/rooms/hall')
   const [operation] = (await get('/v1/operations')).items
   await world.restart(retention)
-  await expectRetention({ rooms: 1, paused: null })
+  await expectRetention({ rooms: 1 })
 
   await world.api('get', '/v1/rooms/hall').expect(404)
   for (const path of ['/v1/rooms', '/v1/broadcasts', '/v1/owner-changes']) {
@@ -81,7 +81,8 @@ it.each([8 * hourMs, 730 * dayMs])('waits while the clock is %i ms ahead, and us
   expect((await world.api('get', '/metrics')).text).toMatch(/^room_ledger_retention_paused\S* 1$/m)
 
   clockLeadMs = 0
-  await expectRetention({ rooms: 1, paused: null })
+  await expectRetention({ rooms: 1 })
+  expect((await get('/v1/status')).retention).not.toHaveProperty('paused')
   await get('/v1/rooms/recent')
   let attempt = 0
   await eventually(async () => {

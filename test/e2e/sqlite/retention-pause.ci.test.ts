@@ -37,7 +37,7 @@ it('pauses retention when the store has lost events, until an administrator resu
 
   await post('/v1/legal-holds', { roomId: 'held' }).expect(201)
   await post('/v1/retention/resume', { reason: '' }).expect(400)
-  await post('/v1/retention/resume').expect(200, { paused: null })
+  await post('/v1/retention/resume').expect(200, {})
   await eventually(async () => (await readStatus()).rooms === 1)
   await world.api('get', '/v1/rooms/held').expect(200)
 })

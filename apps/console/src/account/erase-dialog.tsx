@@ -51,12 +51,20 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
     )
   }
 
-  const { holdIds } = toProblem(erasure.error ?? preview.error) as { readonly holdIds?: readonly string[] }
+  const { holdIds, roomIds } = toProblem(erasure.error ?? preview.error) as {
+    readonly holdIds?: readonly string[]
+    readonly roomIds?: readonly string[]
+  }
   if (holdIds) {
     return (
       <Dialog title={title} onClose={onClose}>
         <Notice role="alert" title={legalHolds.blocksErasure}>
           {legalHolds.blocksErasureDetail}
+          <span className="row">
+            {roomIds?.map((roomId) => (
+              <RoomLink key={roomId} roomId={roomId} />
+            ))}
+          </span>
         </Notice>
         <Link className="button" to="/audit/legal-holds" search={{ holdIds: holdIds.join(',') }}>
           {legalHolds.viewBlocking(holdIds.length)}

@@ -105,16 +105,28 @@ interface PickerProps {
 }
 
 /** An input for an account or room ID. It suggests known IDs and warns about an account that has never owned a room. */
-export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<SuggestionsProps, 'suggest'>) => {
+export const IdField = ({
+  suggest,
+  value = '',
+  onChoose,
+  ...field
+}: PickerProps & Pick<SuggestionsProps, 'suggest'> & { readonly onChoose?: (id: string) => void }) => {
   const texts = useUiStrings().commands
   const [id, setId] = useState(value)
   const { found: results, isCurrent } = useDebouncedSearch(id)
   const isNew = suggest === 'accounts' && isCurrent && !results?.accounts.some(({ account }) => account === id.trim())
   return (
     <div className="picker">
-      <Field {...field} value={id} onChange={({ target }) => setId(target.value)} />
+      <Field {...field} value={id} onChange={({ target }) => setId(target.value)} onBlur={() => onChoose?.(id.trim())} />
       {isNew && <p className="unsure">{texts.neverOwned(id.trim())}</p>}
-      <IdSuggestions suggest={suggest} text={id} onChoose={setId} />
+      <IdSuggestions
+        suggest={suggest}
+        text={id}
+        onChoose={(chosen) => {
+          setId(chosen)
+          onChoose?.(chosen)
+        }}
+      />
     </div>
   )
 }

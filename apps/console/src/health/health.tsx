@@ -7,6 +7,7 @@ import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, DescriptionItem, getFieldLabel, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { RetentionPauseNotice } from '../privacy/retention-pause.js'
 
 interface StatusProps {
   readonly status: Schemas['ServiceStatus']
@@ -33,6 +34,7 @@ export const HealthPage = () => {
           <>
             <HealthSummary status={data} />
             <SigningStoppedAlert />
+            <RetentionPauseNotice retention={data.retention} />
             {data.drift !== 'running' && <MissingRooms />}
             <ComponentStatus status={data} />
           </>
@@ -75,6 +77,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
       text: texts.webhook(name, at && formatShortTime(at)),
       to: '/webhooks' as const,
     })),
+    Boolean(status.retention?.paused) && { text: texts.retention },
     forwards.behind > 0 && { text: texts.forwards(forwards.behind) },
     checkpoint.refused !== null && { text: texts.checkpoint(checkpoint.refused), to: '/audit/integrity' },
     ...status.streamProblems.map(({ message }) => ({ text: texts.stream(message) })),

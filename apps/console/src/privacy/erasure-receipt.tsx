@@ -39,8 +39,19 @@ const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
       { name: fields.status, value: texts.statuses[status] },
       ...listDetails(requestedAt),
     ]
-    const steps = [...Object.values(texts.steps), ...remaining].map((step) => `- ${step}`)
-    const lines = [texts.receipt, '', ...details.map(({ name, value }) => `${name}: ${value}`), '', texts.yourSteps, ...steps, '']
+    // The operator's steps stay in the dialog, because the receipt is for people outside engineering.
+    const steps = [...Object.values(texts.steps), account.erasure.backups].map((step) => `- ${step}`)
+    const lines = [
+      texts.receipt,
+      '',
+      ...details.map(({ name, value }) => `${name}: ${value}`),
+      '',
+      texts.yourSteps,
+      ...steps,
+      '',
+      texts.seeOperatorSteps,
+      '',
+    ]
     downloadText(`erasure-receipt-${erasureId}.txt`, 'text/plain', lines.join('\r\n'))
   }
   return (

@@ -7,12 +7,12 @@ import { useRefetchAndClose } from '../api/refetch.js'
 import { useHasScope } from '../api/session.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
-import { Dialog, Form, ReasonAndSubmit, Select } from '../components/form.js'
+import { Dialog, Form, ReasonAndSubmit } from '../components/form.js'
 import { AccountWithAvatar, Badge, Id, RoomLink } from '../components/inline.js'
 import { Button, QueryResult, Section } from '../components/page.js'
-import { IdField } from '../components/pickers.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { PlaceHoldDialog } from './place-hold-dialog.js'
 
 type LegalHold = OperationResult<'listLegalHolds'>['items'][number]
 
@@ -101,34 +101,19 @@ export const LegalHoldsPage = () => {
   )
 }
 
-const HoldSubject = ({ hold: { roomId, account } }: { readonly hold: LegalHold }) => {
-  const { kinds } = useUiStrings().legalHolds
+const HoldSubject = ({ hold: { roomId, account, scope, covers, warning, releasedAt } }: { readonly hold: LegalHold }) => {
+  const { kinds, scopes, roomCount, matchesNothing } = useUiStrings().legalHolds
   const canReadRooms = useHasScope()('rooms:read')
   const link = roomId ? <RoomLink roomId={roomId} /> : <AccountWithAvatar account={account} />
   return (
     <>
       {canReadRooms ? link : <Id value={roomId ?? account ?? ''} />}
-      <span className="line quiet">{roomId ? kinds.roomId : kinds.account}</span>
+      <span className="line quiet">
+        {roomId ? kinds.roomId : kinds.account} · {roomCount(covers.rooms)}
+      </span>
+      {scope === 'broadcasts' && <span className="line quiet">{scopes.broadcasts}</span>}
+      {warning && covers.rooms === 0 && !releasedAt && <Badge tone="warn">{matchesNothing}</Badge>}
     </>
-  )
-}
-
-const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) => {
-  const texts = useUiStrings().legalHolds
-  const [kind, setKind] = useState<'roomId' | 'account'>('roomId')
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/legal-holds', useRefetchAndClose('/v1/legal-holds', onClose))
-  return (
-    <Dialog title={texts.place} onClose={onClose}>
-      <Form onSubmit={(read) => mutate({ body: { [kind]: read(kind), reason: read('reason') } })}>
-        <label>
-          {texts.covers}
-          <Select options={texts.kinds} value={kind} onChange={({ target }) => setKind(target.value as typeof kind)} />
-        </label>
-        <p className="quiet small">{texts.details[kind]}</p>
-        <IdField key={kind} suggest={kind === 'roomId' ? 'rooms' : 'accounts'} label={texts.kinds[kind]} name={kind} required />
-        <ReasonAndSubmit label={texts.place} error={error} isPending={isPending} onCancel={onClose} />
-      </Form>
-    </Dialog>
   )
 }
 

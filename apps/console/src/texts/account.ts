@@ -43,6 +43,11 @@ export const accountTexts = {
           'The account owns a live room. Transfer or destroy the room first:',
           '此账号拥有直播中的房间，请先转让或解散：',
         ],
+        'admin-of-active-room': ['The account is an admin of a live room. Remove it first:', '此账号是直播中房间的管理员，请先撤销：'],
+        'seated-in-active-room': [
+          'The account has a seat in a live room. If it has already left, check the room against the vendor:',
+          '此账号在直播中房间的麦位上。如已下麦，请与服务商核对该房间：',
+        ],
         'renames-active-room': [
           'The erasure would rename a live room. Wait until the room is destroyed:',
           '直播中的房间会被改名，请等它解散：',

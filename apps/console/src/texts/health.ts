@@ -10,6 +10,7 @@ export const healthTexts = {
     fatalSeparator: [': ', '：'],
     /** Each message completes the status headline, as in "Running, but callbacks are missing". */
     problems: {
+      retention: ['retention is paused', '到期数据清理已暂停'],
       store: ['the event store cannot be read or written', '存储无法读写'],
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
       vendor: (cause?: string) => [

@@ -14,10 +14,18 @@ export const privacyTexts = {
     details: {
       roomId: ['The hold covers all of the room’s events, including future ones.', '保全涵盖该房间的所有事件，包括今后的事件。'],
       account: [
-        'The hold covers every room in which an event names the account, including future ones.',
-        '保全涵盖有事件涉及该账号的所有房间，包括今后的房间。',
+        'The hold covers the rooms or the broadcasts in which an event names the account, including future ones.',
+        '保全涵盖有事件涉及该账号的房间或直播，包括今后的记录。',
       ],
     },
+    scopes: { rooms: ['The whole history of its rooms', '所涉房间的全部历史'], broadcasts: ['Only its broadcasts', '仅限所涉直播'] },
+    roomCount: (rooms: number) => [pluralize(rooms, 'room', 'rooms'), `${formatNumber(rooms)} 个房间`],
+    size: (broadcasts: number, rooms: number) => [
+      `${pluralize(broadcasts, 'broadcast', 'broadcasts')} in ${pluralize(rooms, 'room', 'rooms')}`,
+      `${formatNumber(rooms)} 个房间中的 ${formatNumber(broadcasts)} 场直播`,
+    ],
+    matchesNothing: ['Matches nothing yet', '尚无匹配记录'],
+    checkId: ['Nothing matches yet. Check the spelling.', '尚无匹配记录，请检查拼写。'],
     placed: ['Placed', '设置时间'],
     statuses: { true: ['Active', '生效中'], false: ['Released', '已解除'] },
     release: ['Release', '解除'],
@@ -32,6 +40,23 @@ export const privacyTexts = {
       '没有任何改动。解除相关保全后才能抹除此账号。',
     ],
     viewBlocking: (count: number) => [`View ${pluralize(count, 'hold', 'holds')}`, `查看 ${formatNumber(count)} 项保全`],
+  },
+  retentionPause: {
+    causes: {
+      restored: ['A restore could not carry over the legal holds', '恢复备份时未能保留法律保全'],
+      'events-lost': ['The store has lost events, which may include legal holds', '存储丢失了事件，其中可能包含法律保全'],
+      'log-unchecked': ['The log cannot be compared with its checkpoints yet', '暂时无法将日志与检查点比对'],
+      'inbox-backlog': ['The inbox has a backlog', '收件箱中有积压的回调'],
+      'rewrite-unfinished': ['An erasure or an earlier retention run is unfinished', '有抹除或上一次清理尚未完成'],
+      'instance-silent': ['Another instance is silent or has a backlog', '另一个实例失联或有积压'],
+      'clock-ahead': ['This server’s clock is more than an hour ahead', '本服务器的时钟快了一小时以上'],
+    },
+    continues: ['Expired data is kept meanwhile. Retention continues by itself afterward.', '在此期间到期数据会保留，之后清理将自动继续。'],
+    checkHolds: [
+      'Place any missing legal holds first. Once retention resumes, it permanently deletes expired data.',
+      '请先补设缺失的法律保全。恢复清理后，到期数据将被永久删除。',
+    ],
+    resume: ['Resume retention', '恢复清理'],
   },
   erasures: {
     title: ['Erasures', '抹除记录'],
@@ -58,6 +83,10 @@ export const privacyTexts = {
       recording: ['Recording the erasure', '正在记录此次抹除'],
       compacting: ['Removing old data from disk', '正在从磁盘清除旧数据'],
     },
+    seeOperatorSteps: [
+      'Ask the operator to complete the technical steps that the console lists with this receipt.',
+      '请运维人员完成控制台中随本回执列出的技术步骤。',
+    ],
     yourSteps: ['What you still need to do', '您还需要完成的事项'],
     steps: {
       vendor: [
@@ -65,8 +94,8 @@ export const privacyTexts = {
         '在服务商处和您自己的系统中删除此账号，否则新的回调会再次记录它。',
       ],
       list: [
-        'Add the account and the erasure ID to a list that you keep outside the ledger. After a restore, that list tells you whom to erase again.',
-        '把账号和抹除 ID 记入账本之外的名单。恢复备份后，需要按这份名单再次抹除。',
+        'Add the account and the erasure ID to a list that you keep outside the ledger. If the ledger is ever lost and restored from a backup, that list tells you whom to erase again.',
+        '把账号和抹除 ID 记入账本之外的名单。如果账本丢失后从备份恢复，需要按这份名单再次抹除。',
       ],
     },
     similarAccounts: ['Similar accounts that will not be erased', '不会被抹除的相似账号'],

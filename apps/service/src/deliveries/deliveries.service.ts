@@ -8,6 +8,8 @@ const forwardingCatchUpTimeoutMs = 1_000
 /** The single place that starts, stops, and pauses webhook deliveries and callback forwarding. */
 @Injectable()
 export class DeliveriesService {
+  private hasPausedLanes = false
+
   constructor(
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
     @Inject(WEBHOOK_HTTP_CLIENT) private readonly httpClient: WebhookHttpClient,
@@ -37,6 +39,24 @@ export class DeliveriesService {
   async stopForwarding(): Promise<void> {
     await withTimeout(forwardingCatchUpTimeoutMs, () => this.forwarding.catchUp()).catch(() => undefined)
     await this.forwarding.stop()
+  }
+
+  /** Pauses the rooms that an erasure renames, and leaves the others running. Disposing of the result restarts all deliveries. */
+  pauseLanes(isAffected: (lane: string) => boolean): AsyncDisposable {
+    const setFilter = (filter?: typeof isAffected): void => {
+      this.hasPausedLanes = filter !== undefined
+      this.webhooks.pauseLanes(filter)
+      this.forwarding.pauseLanes(filter)
+    }
+    setFilter(isAffected)
+    return { [Symbol.asyncDispose]: () => this.withDeliveriesPaused(async () => setFilter()) }
+  }
+
+  /** Discards the events and the progress that were read before a rewrite. A local erasure does that when its lanes resume. */
+  async reload(): Promise<void> {
+    if (!this.hasPausedLanes) {
+      await this.withDeliveriesPaused(async () => undefined)
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import {
   createAccountErasureService,
   createRetentionService,
   ErasurePlanner,
+  HoldMeasurer,
   LegalHoldService,
   RewriteRunner,
   type AccountErasureService,
@@ -72,8 +73,10 @@ export const erasureProviders: Provider[] = [
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
           runLogTask,
           adminAccount: settings.live.adminAccount,
+          recordsOnAir: settings.live.recordOnAir,
           loadCursorEncoder: feed.getCursorEncoder,
           withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
+          pauseLanes: (isAffected) => deliveries.pauseLanes(isAffected),
           flushQueuedEvents: () => gateway.flush(),
           onErased: (account, mentions) => {
             receiver.presence.forgetAccount(account)
@@ -118,6 +121,12 @@ export const erasureProviders: Provider[] = [
     provide: ErasurePlanner,
     inject: [EVENT_STORE, LOG_TASK_RUNNER],
     useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store: withForeignEvents(store), runLogTask }),
+  },
+  {
+    provide: HoldMeasurer,
+    inject: [EVENT_STORE, ROOM_INDEX, AUDIT_LOG],
+    useFactory: (store: EventStore, roomIndex: RoomIndex, { readEvents }: AuditLog) =>
+      new HoldMeasurer({ log: withForeignEvents(store), roomIndex, readEvents }),
   },
   {
     provide: LegalHoldService,

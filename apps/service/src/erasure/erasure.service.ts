@@ -58,12 +58,9 @@ export class ErasureService {
     return [...steps, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]
   }
 
-  /** Reloads the list of erasures. Deliveries are paused during the reload, so that they discard any events read before the erasure. */
   private async reloadAfterErasure(): Promise<void> {
     try {
-      await this.deliveries.withDeliveriesPaused(async () => {
-        await this.erasures.list()
-      })
+      await Promise.all([this.deliveries.reload(), this.erasures.list()])
     } catch (err) {
       this.logger.warn({ context: 'erasure', err }, 'Could not reload the list of erasures')
     }

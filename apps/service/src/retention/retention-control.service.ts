@@ -19,8 +19,8 @@ import { EVENT_STORE } from '../infrastructure/tokens.js'
 import { ClockCheck } from './clock-check.service.js'
 
 export interface RetentionPauseStatus {
-  /** Why retention is not emptying anything, or null if nothing holds it up. */
-  readonly paused: string | null
+  /** Why retention is not emptying anything. Omitted if nothing holds it up. */
+  readonly paused?: string
   /** The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves. */
   readonly pauseCause?: RetentionPauseCause
 }
@@ -79,6 +79,6 @@ export class RetentionControl {
 
   private async readPause(): Promise<RetentionPauseStatus> {
     const pauseCause = await this.settledCheck.readStatus()
-    return pauseCause ? { paused: retentionPauseReasons[pauseCause], pauseCause } : { paused: null }
+    return pauseCause ? { paused: retentionPauseReasons[pauseCause], pauseCause } : {}
   }
 }

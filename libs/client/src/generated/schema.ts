@@ -1817,6 +1817,11 @@ export interface components {
       roomId?: string
       /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
       account?: string
+      /**
+       * @description For an account: `rooms` (the default) covers every room in which an event names it, and `broadcasts` only those broadcasts
+       * @enum {string}
+       */
+      scope?: 'rooms' | 'broadcasts'
       /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
       reason: string
     }
@@ -1989,8 +1994,8 @@ export interface components {
         before: string
         /** @description The number of rooms whose data has been removed since the service started. */
         rooms: number
-        /** @description Why retention is not emptying anything, or null if nothing holds it up. */
-        paused: string | null
+        /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
+        paused?: string
         /**
          * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
          * @enum {string}
@@ -3137,7 +3142,13 @@ export interface components {
     /** @description A reason why an erasure would be rejected with status 409. */
     ErasureBlocker: {
       /** @enum {string} */
-      cause: 'admin-account' | 'owns-active-room' | 'renames-active-room' | 'open-operation'
+      cause:
+        | 'admin-account'
+        | 'owns-active-room'
+        | 'admin-of-active-room'
+        | 'seated-in-active-room'
+        | 'renames-active-room'
+        | 'open-operation'
       /** @description The affected room. It is null for `admin-account`. */
       roomId: string | null
     }
@@ -3158,6 +3169,8 @@ export interface components {
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
       blockers?: components['schemas']['ErasureBlocker'][]
       events: number
+      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
+      activeRoomsChanged?: number
       /** @enum {string} */
       status?: 'running' | 'done'
       requestedBy?: components['schemas']['Requester']
@@ -3210,6 +3223,8 @@ export interface components {
       requestedAt: string
       rooms: number
       events: number
+      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
+      activeRoomsChanged?: number
       progress?: components['schemas']['ErasureProgress']
       remaining: string[]
     }
@@ -3228,8 +3243,40 @@ export interface components {
       requestedAt: string
       rooms: number
       events: number
+      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
+      activeRoomsChanged?: number
       progress?: components['schemas']['ErasureProgress']
       remaining: string[]
+    }
+    /** @description The new hold. A dry run has only its subject and its extent. */
+    PlacedHold: {
+      /** @description The number of broadcasts that the hold would cover. Only in a dry run. */
+      broadcasts?: number
+      holdId?: string
+      /** @description Null if an account that the hold names has been erased since its release. */
+      reason?: string | null
+      placedBy?: components['schemas']['Requester']
+      /** Format: date-time */
+      placedAt?: string
+      /**
+       * Format: date-time
+       * @description Null while the hold is active.
+       */
+      releasedAt?: string | null
+      releasedBy?: components['schemas']['Requester']
+      releaseReason?: string | null
+      roomId?: string
+      account?: string
+      /**
+       * @description Whether a hold on an account covers whole rooms, or only the broadcasts in which an event names the account.
+       * @enum {string}
+       */
+      scope?: 'rooms' | 'broadcasts'
+      covers: {
+        rooms: number
+      }
+      /** @description Present while the hold matches nothing, or while its rooms cannot be counted completely. */
+      warning?: string
     }
     /** @description A legal hold keeps the records of a room or an account from being erased or expiring. */
     LegalHold: {
@@ -3248,6 +3295,16 @@ export interface components {
       releaseReason?: string | null
       roomId?: string
       account?: string
+      /**
+       * @description Whether a hold on an account covers whole rooms, or only the broadcasts in which an event names the account.
+       * @enum {string}
+       */
+      scope?: 'rooms' | 'broadcasts'
+      covers: {
+        rooms: number
+      }
+      /** @description Present while the hold matches nothing, or while its rooms cannot be counted completely. */
+      warning?: string
     }
     Consumer: {
       /** Format: date-time */
@@ -3702,8 +3759,8 @@ export interface components {
       reconciliation: components['schemas']['Reconciliation']
     }
     RetentionPauseStatus: {
-      /** @description Why retention is not emptying anything, or null if nothing holds it up. */
-      paused: string | null
+      /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
+      paused?: string
       /**
        * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
        * @enum {string}
@@ -4214,6 +4271,8 @@ export interface components {
         errorInfo?: string
         requestId?: string
       }
+      /** @description The first rooms in which a hold or a live broadcast prevents an erasure. */
+      roomIds?: string[]
       /** @description The legal holds that prevent an erasure. */
       holdIds?: string[]
       /** @description Present if the command was recorded as an operation before it was rejected. */
@@ -10155,7 +10214,10 @@ export interface operations {
            *           "placedAt": "2026-03-26T17:29:16.000Z",
            *           "releasedAt": "2026-03-26T17:29:16.000Z",
            *           "roomId": "live-42",
-           *           "account": "bob"
+           *           "account": "bob",
+           *           "covers": {
+           *             "rooms": 1
+           *           }
            *         }
            *       ],
            *       "nextCursor": null
@@ -10177,7 +10239,10 @@ export interface operations {
   }
   placeLegalHold: {
     parameters: {
-      query?: never
+      query?: {
+        /** @description Return what the hold would cover, with status 200, and place no hold. */
+        dryRun?: boolean
+      }
       header?: {
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -10201,6 +10266,25 @@ export interface operations {
       }
     }
     responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "reason": "Handed over for the evening",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['PlacedHold']
+        }
+      }
       /** @description Created */
       201: {
         headers: {
@@ -10209,19 +10293,15 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "holdId": "holdId",
            *       "reason": "Handed over for the evening",
-           *       "placedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "placedAt": "2026-03-26T17:29:16.000Z",
-           *       "releasedAt": "2026-03-26T17:29:16.000Z",
            *       "roomId": "live-42",
-           *       "account": "bob"
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
            *     }
            */
-          'application/json': components['schemas']['LegalHold']
+          'application/json': components['schemas']['PlacedHold']
         }
       }
       400: components['responses']['invalid-request']
@@ -10278,7 +10358,10 @@ export interface operations {
            *       "placedAt": "2026-03-26T17:29:16.000Z",
            *       "releasedAt": "2026-03-26T17:29:16.000Z",
            *       "roomId": "live-42",
-           *       "account": "bob"
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
            *     }
            */
           'application/json': components['schemas']['LegalHold']
@@ -10325,11 +10408,7 @@ export interface operations {
           [name: string]: unknown
         }
         content: {
-          /**
-           * @example {
-           *       "paused": "paused"
-           *     }
-           */
+          /** @example {} */
           'application/json': components['schemas']['RetentionPauseStatus']
         }
       }
@@ -10573,8 +10652,7 @@ export interface operations {
            *       "retention": {
            *         "days": 1,
            *         "before": "before",
-           *         "rooms": 1,
-           *         "paused": "paused"
+           *         "rooms": 1
            *       },
            *       "callbacks": {
            *         "lastReceived": {

@@ -19,7 +19,7 @@ import type { DeliveryItem } from './delivery-source.js'
 import { listFailingStreams } from './delivery-state.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
 import type { InboxForwarder } from './inbox-forwarder.js'
-import { DeliveryPauseController } from './shared-pause.js'
+import { DeliveryPauseController, type LaneFilter } from './shared-pause.js'
 import { readStreamsAfter } from '../read-streams.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
@@ -91,7 +91,7 @@ export const createCallbackForwarder = ({
         instanceId,
         retryDelays,
         maxStoredAttempts: 5,
-        source: createCallbackSource(sourceDeps, name),
+        source: pause.guard(createCallbackSource(sourceDeps, name)),
         idOf: ({ cursor }) => cursor,
         send: ([item]) => send(item!),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
@@ -167,6 +167,7 @@ export const createCallbackForwarder = ({
      * room IDs. If calls overlap, forwarding resumes when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
+    pauseLanes: (filter: LaneFilter | undefined): void => pause.pauseLanes(filter),
     /**
      * Returns how many seconds each target's oldest pending callback has waited, or 0 if nothing is pending.
      * @throws StoreUnavailableError

@@ -1,5 +1,6 @@
 import { readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
+import { maxClockSkewMs } from '../cursor.js'
 import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
@@ -63,20 +64,32 @@ export const readEventAtCursor = async (store: EventStore, cursor: string): Prom
   return event === 'scavenged' ? undefined : event
 }
 
+const getRecordedAt = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
+
 /**
- * Resolves a callback cursor to a log position. If the event is no longer in its stream, this falls back to an earlier position based on
- * the cursor's time. Returns undefined if the event is missing and the cursor has no time.
+ * Resolves a callback cursor to a log position. If the event is no longer in its stream, it is searched for by the cursor's time, with
+ * an earlier position as the fallback. Returns undefined if the event is missing and the cursor has no time.
  */
 export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
   if (cursor === callbackStartCursor) {
     return -1n
   }
+  const { recordedAt, revision } = parseCursor(cursor) ?? {}
+  // A room that was created again has another event at the same revision.
   const event = await readEventAtCursor(store, cursor)
-  if (event) {
-    return event.position
+  if (recordedAt === undefined || (event && (recordedAt === 0 || getRecordedAt(event) === recordedAt))) {
+    return event?.position
   }
-  const recordedAt = parseCursor(cursor)?.recordedAt
-  return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
+  const { position } = await since(new Date(recordedAt).toISOString())
+  for await (const moved of store.readAll({ after: position })) {
+    if (getRecordedAt(moved) > recordedAt + maxClockSkewMs) {
+      break
+    }
+    if (getRecordedAt(moved) === recordedAt && moved.revision === revision) {
+      return moved.position
+    }
+  }
+  return position
 }
 
 /**
@@ -137,6 +150,8 @@ export const createCallbackSource = (deps: CallbackSourceDeps, target = ''): Del
       const lastEvent = events.at(-1)
       if (lastEvent) {
         lastRead = { cursor: toCallbackCursor(lastEvent), position: lastEvent.position }
+      } else {
+        lastRead = { cursor: after, position }
       }
       return { items: events.flatMap((event) => toItems(event, target)), cursor: lastEvent ? lastRead.cursor : after }
     },

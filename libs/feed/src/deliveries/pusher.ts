@@ -140,6 +140,10 @@ export const runPusher = async <Payload>(
     const backlog = tracker.state().lanes[lane]!
     const { after } = backlog
     const page = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
+    // An aborted read may be empty although the backlog is not.
+    if (signal.aborted) {
+      return
+    }
     const items = page.items.filter((item) => isInBacklog(backlog, item))
     // If the backlog grew during the read, the page may not include the new items. The next read will return them.
     if (items.length === 0 && tracker.state().lanes[lane]!.waiting === backlog.waiting) {

@@ -1,3 +1,8 @@
+import { once } from 'node:events'
+import type { DeliverySource } from './delivery-source.js'
+
+export type LaneFilter = (lane: string) => boolean
+
 interface Pausable {
   /** Stops the deliveries, and resolves when all in-flight requests have finished. */
   readonly suspend: () => Promise<unknown>
@@ -10,6 +15,7 @@ interface Pausable {
 export class DeliveryPauseController {
   readonly #deliveries: Pausable
   #tasks = 0
+  #isPausedLane: LaneFilter | undefined
   #suspended: Promise<unknown> = Promise.resolve()
 
   constructor(deliveries: Pausable) {
@@ -18,6 +24,31 @@ export class DeliveryPauseController {
 
   get isActive(): boolean {
     return this.#tasks > 0
+  }
+
+  /** Pauses the lanes whose streams are about to be renamed. Pass undefined inside `run` to resume them, which reloads their progress. */
+  pauseLanes(filter: LaneFilter | undefined): void {
+    this.#isPausedLane = filter
+  }
+
+  /**
+   * Makes a read that touches a paused lane wait until its delivery loop restarts. It would otherwise find an empty stream, or the same
+   * room under two names.
+   * @param onlyLane Set if the source is limited to one room.
+   */
+  guard<Payload>(source: DeliverySource<Payload>, onlyLane?: string): DeliverySource<Payload> {
+    return {
+      read: async (options) => {
+        const { lane = onlyLane, after, signal } = options
+        const page = await source.read(options)
+        const lanes = lane === undefined ? page.items.map((item) => item.lane) : [lane]
+        if (!this.#isPausedLane || !lanes.some(this.#isPausedLane)) {
+          return page
+        }
+        await (signal.aborted ? undefined : once(signal, 'abort'))
+        return { items: [], cursor: after }
+      },
+    }
   }
 
   /** Pauses deliveries, waits for in-flight requests to finish, and then runs the task. */

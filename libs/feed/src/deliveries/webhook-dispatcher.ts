@@ -2,11 +2,12 @@ import { createHash, randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
+import { toRoomStreamName } from '#room'
 import type { HttpPostResult, DeliveryClient } from './delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from './delivery-loop.js'
 import type { RetryDelays } from './delivery-state.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
-import { DeliveryPauseController } from './shared-pause.js'
+import { DeliveryPauseController, type LaneFilter } from './shared-pause.js'
 import { createSignatureHeaders } from './signature.js'
 
 /**
@@ -111,7 +112,10 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
         retryDelays,
         giveUpMs,
         maxStoredAttempts: 20,
-        source: createFeedSource(feed, { types, roomId: settings.roomId }),
+        source: pause.guard(
+          createFeedSource(feed, { types, roomId: settings.roomId }),
+          settings.roomId && toRoomStreamName(settings.roomId),
+        ),
         batch: settings.batch,
         idOf: ({ payload }) => payload.id,
         onEnd: deactivate,
@@ -198,6 +202,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
      * change room IDs. If calls overlap, deliveries resume when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
+    pauseLanes: (filter: LaneFilter | undefined): void => pause.pauseLanes(filter),
     /** Sends a test event to check that the receiver is reachable and accepts the signature. The event is not recorded in the ledger. */
     sendTestEvent: async (registration: ConsumerRegistration): Promise<DeliveryAttempt> => {
       const { name } = registration

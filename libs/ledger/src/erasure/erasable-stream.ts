@@ -1,19 +1,11 @@
-import { getRoomIdOfStream, isOperationOpen, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import type { EventLog, EventReplacement, RecordedEvent } from '#store'
 import { accessLogStream } from '../streams.js'
+import { findBlockers, type ErasureBlocker } from './active-rooms.js'
 import type { Eraser } from './eraser.js'
 import type { AccountScan } from './find-account.js'
-import { foldRoomWithoutBlocking } from './fold-without-blocking.js'
-import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
 import { renameStream } from './rules/room-references.js'
 import { isForeignStream, readStoredEvents, toPages, type EventPage } from '../stored-events/stream-pages.js'
-
-/** A reason why an erasure would be rejected with status 409. */
-export interface ErasureBlocker {
-  readonly cause: 'owns-active-room' | 'renames-active-room' | 'open-operation' | 'admin-account'
-  /** The affected room. It is null for `admin-account`. */
-  readonly roomId: string | null
-}
 
 /** One stream, analyzed for an erasure. A dry run and the erasure itself read the same pages from it. */
 export interface ErasableStream {
@@ -21,6 +13,8 @@ export interface ErasableStream {
   readonly newName: string
   /** Why the room is in use. Empty unless `OpenOptions.findsBlockers` is set. */
   readonly blockers: readonly ErasureBlocker[]
+  /** The events of a room's stream without their bodies. Empty for other streams. */
+  readonly roomOutline: EventPage
   /** @param end Events at or after this position are left unchanged. */
   readPages(end?: bigint): AsyncIterable<{ readonly events: EventPage; readonly replacements: readonly EventReplacement[] }>
 }
@@ -29,41 +23,6 @@ interface OpenOptions {
   readonly eraser: Eraser
   readonly scan: AccountScan
   readonly findsBlockers: boolean
-}
-
-const attributeFactTypes = new Set(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
-
-/** Drops the facts that affect neither the room's status, its owner, nor an operation. The first one stays, because it can open the room. */
-const withoutAttributeChanges = (events: EventPage): EventPage => {
-  const isAttributeChange = ({ type, metadata, foreign }: RecordedEvent): boolean =>
-    foreign === undefined && attributeFactTypes.has(type) && metadata['operationId'] === undefined
-  // Whether an update was confirmed can depend on the updates around it.
-  if (events.some(({ type }) => type === 'RoomUpdateRequested')) {
-    return events
-  }
-  const first = events.find(isAttributeChange)
-  return events.filter((event) => event === first || !isAttributeChange(event))
-}
-
-const findBlockers = async (roomId: string, events: EventPage, { account, renameRoom }: Eraser): Promise<readonly ErasureBlocker[]> => {
-  const { life, operations } = await foldRoomWithoutBlocking(withoutAttributeChanges(events))
-  const isAccount = (value: unknown): boolean => isAccountOrItsBot(value, account)
-  const isActive = life?.status === 'active'
-  const isRenamed = renameRoom(roomId) !== roomId
-  const blockers: ErasureBlocker[] = []
-  if (isActive && isAccount(life.owner)) {
-    blockers.push({ cause: 'owns-active-room', roomId })
-  } else if (isActive && isRenamed) {
-    blockers.push({ cause: 'renames-active-room', roomId })
-  }
-  // An open operation in a renamed room could never be resolved, because the vendor does not know the new ID.
-  const hasAffectedOperation = operations
-    .filter(isOperationOpen)
-    .some(({ parameters, requestedBy }) => isRenamed || [parameters.owner, parameters.newOwner, requestedBy.onBehalfOf].some(isAccount))
-  if (hasAffectedOperation) {
-    blockers.push({ cause: 'open-operation', roomId })
-  }
-  return blockers
 }
 
 /** Reads a stream, preceded by its first pages if an interrupted attempt has already moved them to the stream's new name. */
@@ -106,6 +65,7 @@ export const openErasableStream = async (log: EventLog, stream: string, options:
   const revisions = candidates && selectRevisions(candidates, roomOutline, context.soleOwnerEventIds)
   return {
     newName,
+    roomOutline,
     blockers: findsBlockers && hasRoom ? await findBlockers(roomId!, roomOutline, eraser) : [],
     async *readPages(end) {
       for await (const events of toPages(readStoredEvents(log, stream, revisions))) {

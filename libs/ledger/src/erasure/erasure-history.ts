@@ -54,7 +54,7 @@ export class ErasureHistory {
   async #readAll(): Promise<readonly RecordedErasure[]> {
     await this.#readNewEvents()
     return Array.fromAsync(readStoredEvents(this.#store, erasuresStream, this.#revisions), ({ data, metadata }): RecordedErasure => {
-      const { erasureId, reason, requestedBy, rooms, events, mentions, holdIds } = data as unknown as RecordedErasure
+      const { erasureId, reason, requestedBy, rooms, events, mentions, holdIds, activeRoomsChanged } = data as unknown as RecordedErasure
       const status = this.#completedIds.has(erasureId) ? 'done' : 'running'
       const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
       return {
@@ -62,6 +62,7 @@ export class ErasureHistory {
         status,
         rooms,
         events,
+        ...(activeRoomsChanged !== undefined && { activeRoomsChanged }),
         ...(mentions && { mentions }),
         ...(holdIds && { holdIds }),
         reason,

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
-import { getRoomIdOfStream, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
 import { merkleTreeStreams } from '../streams.js'
-import { openErasableStream, type ErasureBlocker } from './erasable-stream.js'
+import { findSeatBlockers, listRemovedTexts, showsAnyText, type ErasureBlocker } from './active-rooms.js'
+import { openErasableStream } from './erasable-stream.js'
 import { createEraser, getDefaultMentionPolicy, type Mention } from './eraser.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import {
@@ -40,6 +41,9 @@ export interface ErasurePlan extends ErasureCounts {
   readonly blockers: readonly ErasureBlocker[]
   /** The legal holds that cover an event which would change. */
   readonly holdIds: readonly string[]
+  readonly heldRoomIds: readonly string[]
+  /** The number of active rooms whose current text would change. */
+  readonly activeRoomsChanged: number
   /** The holds that were checked. */
   readonly coverage: HoldCoverage
   /** The streams that would be renamed, each with its last revision before it was analyzed. */
@@ -63,6 +67,8 @@ type LogTaskRunner = TaskRunner<{ scanLogSlice: typeof scanLogSlice }>
 export interface ErasurePlannerDeps {
   readonly store: EventStore
   readonly runLogTask?: LogTaskRunner
+  /** A seat blocks an erasure only if this is true. Otherwise, the ledger would never learn that the seat is free. */
+  readonly recordsOnAir?: boolean
   readonly shutdownSignal?: AbortSignal
 }
 
@@ -70,10 +76,12 @@ export interface ErasurePlannerDeps {
 export class ErasurePlanner {
   readonly #store: EventStore
   readonly #runLogTask: LogTaskRunner
+  readonly #recordsOnAir: boolean
   readonly #shutdownSignal: AbortSignal | undefined
 
-  constructor({ store, runLogTask = createTaskRunner(store, { scanLogSlice }), shutdownSignal }: ErasurePlannerDeps) {
+  constructor({ store, runLogTask = createTaskRunner(store, { scanLogSlice }), recordsOnAir = false, shutdownSignal }: ErasurePlannerDeps) {
     this.#store = store
+    this.#recordsOnAir = recordsOnAir
     this.#runLogTask = runLogTask
     this.#shutdownSignal = shutdownSignal
   }
@@ -116,6 +124,8 @@ export class ErasurePlanner {
     const blockersByRoom = new Map<string, readonly ErasureBlocker[]>()
     const renamedStreams = new Map<string, number | undefined>()
     const holdIds = new Set<string>()
+    const heldRoomIds = new Set<string | undefined>()
+    let activeRoomsChanged = 0
     let events = 0
     for (const stream of sortStreamsForErasure(scan.streams).filter((name) => !isDeliveryProgressStream(name))) {
       const lastEvent = await readLastVisibleEvent(this.#store, stream)
@@ -124,8 +134,12 @@ export class ErasurePlanner {
         renamedStreams.set(stream, lastEvent?.revision)
       }
       const roomId = getRoomIdOfStream(stream)
+      const removedTexts = new Set<string>()
       for await (const page of erasable.readPages()) {
         this.#throwIfStopping()
+        for (const replacement of erasable.roomOutline.length > 0 ? page.replacements : []) {
+          listRemovedTexts(replacement).forEach((text) => removedTexts.add(text))
+        }
         const changed = [
           ...page.replacements.map(({ before }) => before),
           ...page.events.filter((event) => getErasureId(event) === erasureId),
@@ -136,16 +150,33 @@ export class ErasurePlanner {
           options.onEvent?.(event)
           for (const holdId of await coverage.findForEvent(event)) {
             holdIds.add(holdId)
+            heldRoomIds.add(roomId)
           }
         }
         if (roomId !== undefined && changed.length > 0 && !blockersByRoom.has(roomId)) {
           blockersByRoom.set(roomId, erasable.blockers)
         }
       }
+      activeRoomsChanged += Number(await showsAnyText(erasable.roomOutline, removedTexts))
+      if (this.#recordsOnAir && stream.startsWith(onAirStreamPrefix) && blockersByRoom.get(roomId!)?.length === 0) {
+        blockersByRoom.set(roomId!, await findSeatBlockers(this.#store, roomId!, account))
+      }
     }
     const mentions = { total: mentionCount, kept: policy === 'keep' ? mentionCount : 0 }
     const blockers = [...blockersByRoom.values()].flat()
-    return { rooms: blockersByRoom.size, events, mentions, mentionItems, blockers, holdIds: [...holdIds], coverage, renamedStreams, scan }
+    return {
+      rooms: blockersByRoom.size,
+      events,
+      mentions,
+      mentionItems,
+      blockers,
+      holdIds: [...holdIds],
+      heldRoomIds: [...heldRoomIds].filter((roomId) => roomId !== undefined),
+      activeRoomsChanged,
+      coverage,
+      renamedStreams,
+      scan,
+    }
   }
 
   /** Plans again if the holds have changed, if a room names the account in a new event, or if a room that would be renamed has one. */
@@ -153,7 +184,7 @@ export class ErasurePlanner {
     const coverage = await HoldCoverage.load(this.#store)
     let isCurrent = isDeepStrictEqual(coverage.holds, plan.coverage.holds)
     const newMatches = await this.scan(subject, createEmptyScan(plan.scan.position))
-    isCurrent &&= !newMatches.streams.values().some((stream) => stream.startsWith(roomStreamPrefix))
+    isCurrent &&= !newMatches.streams.values().some((stream) => getRoomIdOfStream(stream) !== undefined)
     for (const [stream, revision] of plan.renamedStreams) {
       isCurrent &&= (await readLastVisibleEvent(this.#store, stream))?.revision === revision
     }
@@ -168,12 +199,12 @@ export class ErasurePlanner {
   }
 
   /** Returns true if an erasure that has begun changes, or has changed, an event that a hold on this subject would cover. */
-  async affects(erasure: PlanSubject & { readonly alias: string }, { roomId, account }: LegalHoldSubject): Promise<boolean> {
+  async affects(erasure: PlanSubject & { readonly alias: string }, { roomId, account, scope }: LegalHoldSubject): Promise<boolean> {
     if (isAccountOrItsBot(account, erasure.account)) {
       return true
     }
     const replaceAccount = createWordReplacer(erasure.account, erasure.alias)
-    const subjects = roomId === undefined ? [{ account }] : [{ roomId }, { roomId: replaceAccount(roomId).text }]
+    const subjects = roomId === undefined ? [{ account, scope }] : [{ roomId }, { roomId: replaceAccount(roomId).text }]
     const coverage = new HoldCoverage(
       this.#store,
       subjects.map((subject) => ({ holdId: 'requested', ...subject })),
@@ -211,11 +242,18 @@ const describeKeptMentions = (mentions: MentionCounts | undefined): readonly str
 export const describeUnerasedData = ({
   mentions,
   holdIds = [],
+  activeRoomsChanged,
 }: {
   readonly mentions?: MentionCounts
+  readonly activeRoomsChanged?: number
   readonly holdIds?: readonly string[]
 }): readonly string[] => [
   ...describeKeptMentions(mentions),
+  ...(activeRoomsChanged
+    ? [
+        `The vendor still has the original text of ${activeRoomsChanged} active room(s), such as a room name. Change it there, or a later callback can record it again.`,
+      ]
+    : []),
   ...holdIds.map(
     (holdId) => `Some events were not erased, because legal hold ${holdId} came to cover them. Erase the account again after its release.`,
   ),

@@ -12,15 +12,13 @@ import type {
   PendingErasure,
 } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../streams.js'
-import { DeliveryPause, type PauseRunner } from './delivery-pause.js'
-import type { ErasureBlocker } from './erasable-stream.js'
+import type { ErasureBlocker } from './active-rooms.js'
 import { getDefaultMentionPolicy, type Mention } from './eraser.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
 import { ErasurePlanner, type ErasurePlannerDeps, type ErasurePlan } from './erasure-plan.js'
 import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
-import type { AccountScan } from './find-account.js'
-import { replaceAccountInStreams } from './rewrite-account.js'
+import { planProgressRewrites, replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
 import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
 import { containsAccount } from './rules/replace-word.js'
@@ -35,11 +33,10 @@ export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'stam
   readonly adminAccount?: string
   /** Loads the function that converts an event to its cursor in the event feed. */
   readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
-  /**
-   * Runs the task with event deliveries paused, because a delivery could write cached room IDs back into the log. Default: nothing is
-   * paused.
-   */
-  readonly withDeliveriesPaused?: PauseRunner
+  /** Runs the task with all deliveries paused, so that none of them saves its progress meanwhile. */
+  readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
+  /** Pauses the deliveries of some room streams until the result is disposed of. */
+  readonly pauseLanes?: (isAffected: (stream: string) => boolean) => AsyncDisposable
   /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
@@ -67,18 +64,21 @@ export interface ErasureProgress {
   readonly total: number
 }
 
-type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[] }
+type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
 type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
 type ErasureResult = RecordedErasure | PlanRejection | { readonly refused: 'reason-names-account' | 'admin-account' }
 type RegistrationListener = (erasure: RecordedErasure) => void
 
-const findRejection = ({ holdIds, blockers }: ErasurePlan): PlanRejection | undefined => {
+const findRejection = ({ holdIds, heldRoomIds, blockers }: ErasurePlan): PlanRejection | undefined => {
   if (holdIds.length > 0) {
-    return { refused: 'legal-hold', holdIds }
+    return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
   }
   const roomIds = [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))]
   return roomIds.length > 0 ? { refused: 'account-in-use', roomIds } : undefined
 }
+
+const toCounts = ({ rooms, events, activeRoomsChanged }: ErasureCounts): ErasureCounts =>
+  activeRoomsChanged ? { rooms, events, activeRoomsChanged } : { rooms, events }
 
 const describeRunning = (pending: PendingErasure): RecordedErasure => ({ ...describeErasure(pending), status: 'running' })
 
@@ -93,7 +93,8 @@ export class AccountErasureService {
   readonly #planner: ErasurePlanner
   readonly #recorder: ErasureRecorder
   readonly #runner: RewriteRunner
-  readonly #deliveryPause: DeliveryPause
+  /** It outlasts a failed attempt, because the saved delivery progress may still have the old room IDs. */
+  #lanePause: AsyncDisposable | undefined
   /**
    * Erasure requests that have not had a successful response yet, keyed by account. If the client repeats a request, this cache identifies
    * the erasure even after the account has been removed from the journal. Background retries also use it to start erasures that could not
@@ -114,7 +115,6 @@ export class AccountErasureService {
     this.#journal = new ErasureJournal(store, stamp.now)
     this.#history = new ErasureHistory(store, stamp)
     this.#planner = new ErasurePlanner(deps)
-    this.#deliveryPause = new DeliveryPause(deps.withDeliveriesPaused)
     this.#recorder = new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder)
     this.#runner = runner
     runner.addPolicy({
@@ -161,13 +161,13 @@ export class AccountErasureService {
 
   /** Describes what an erasure would do, without changing anything. */
   async preview(subject: ErasureSubject): Promise<ErasurePreview | HoldRejection> {
-    const { rooms, events, holdIds, scan, ...plan } = await this.#planner.plan(subject)
+    const { holdIds, heldRoomIds, scan, ...plan } = await this.#planner.plan(subject)
     if (holdIds.length > 0) {
-      return { refused: 'legal-hold', holdIds }
+      return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
     }
     const blockers = subject.account === this.#deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
     const mentions = { ...plan.mentions, items: plan.mentionItems }
-    return { rooms, events, mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }
+    return { ...toCounts(plan), mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }
   }
 
   /**
@@ -230,7 +230,6 @@ export class AccountErasureService {
   /** Finishes the erasures and retention batches that a crash has interrupted. Call this once, before serving queries. */
   async resume(): Promise<void> {
     await this.#runner.resume()
-    await this.#deliveryPause.end()
     this.#isAnyRecorded ||= await this.#hasRecords()
   }
 
@@ -244,6 +243,11 @@ export class AccountErasureService {
     return this.#runner.waitForCompaction()
   }
 
+  async #resumeLanes(): Promise<void> {
+    await using _pause = this.#lanePause
+    this.#lanePause = undefined
+  }
+
   async #hasRecords(): Promise<boolean> {
     return (await readFirstOwnEvent(this.#deps.store, erasuresStream)) !== undefined
   }
@@ -252,13 +256,13 @@ export class AccountErasureService {
     return (await this.list()).find((erasure) => erasure.erasureId === erasureId)
   }
 
-  /** Runs a task once no other erasure or retention batch is unfinished. Deliveries resume only if everything succeeds. */
+  /** Runs a task once no other erasure or retention batch is unfinished. */
   #runExclusively<Result>(task: () => Promise<Result>): Promise<Result> {
     return this.#runner.withLock(async () => {
       await this.#runner.finishUnfinished()
-      const result = await task()
-      await this.#deliveryPause.end()
-      return result
+      // Another instance may have finished the erasure that failed here.
+      await this.#resumeLanes()
+      return task()
     })
   }
 
@@ -273,7 +277,6 @@ export class AccountErasureService {
     }
     // Planning takes a while, so more events may have been queued.
     await this.#deps.flushQueuedEvents?.()
-    await this.#deliveryPause.begin()
     this.#unconfirmed.set(request.account, { ...request, erasureId })
     this.#runner.register(erasureId)
 
@@ -281,15 +284,14 @@ export class AccountErasureService {
     using cleanup = new DisposableStack()
     const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream?.(stream))]))
 
-    const plannedCounts = { rooms: plan.rooms, events: plan.events }
-    const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts })
+    const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts: toCounts(plan) })
     const isResumed = pending.erasureId !== erasureId
     const lateRejection = isResumed ? undefined : findRejection(await this.#planner.refresh(request, plan))
     if (lateRejection) {
       await this.#journal.end(erasureId)
       return lateRejection
     }
-    const work = this.#toWork(pending, isResumed ? undefined : plan.scan, (stream) => locks.get(stream)?.[Symbol.dispose]())
+    const work = this.#toWork(pending, isResumed ? undefined : plan, (stream) => locks.get(stream)?.[Symbol.dispose]())
     onRegistered?.(describeRunning(pending))
     await this.#runner.run(work, { isResumed })
     return (await this.#find(pending.erasureId))!
@@ -311,8 +313,8 @@ export class AccountErasureService {
     }
   }
 
-  /** @param plannedScan The scan that the erasure was planned with. A resumed erasure has none, and searches the log again. */
-  #toWork(pending: PendingErasure, plannedScan?: AccountScan, onStreamDone?: (stream: string) => void): RewriteWork {
+  /** @param plan A resumed erasure has none, and searches the log again. */
+  #toWork(pending: PendingErasure, plan?: ErasurePlan, onStreamDone?: (stream: string) => void): RewriteWork {
     const { erasureId, position, account, mentions = getDefaultMentionPolicy(account) } = pending
     const newIds = this.#running.get(erasureId)?.newIds ?? new Map<string, string>()
     this.#running.set(erasureId, { pending, newIds })
@@ -324,10 +326,16 @@ export class AccountErasureService {
       recorder: this.#recorder,
       requesterId: pending.by.id,
       rewrite: async (job) => {
-        await this.#deliveryPause.begin()
-        const cutoff = plannedScan ? position : await job.appendMarker()
-        const scan = await this.#planner.scan(pending, plannedScan)
-        await replaceAccountInStreams(this.#deps.store, pending, { job, scan, cutoff, newIds, onStreamDone })
+        const isRenamed = (stream: string): boolean => plan?.renamedStreams.has(stream) ?? containsAccount(stream, account)
+        this.#lanePause ??= this.#deps.pauseLanes?.((stream) => isRenamed(stream) || stream.includes(pending.alias))
+        const cutoff = plan ? position : await job.appendMarker()
+        const scan = await this.#planner.scan(pending, plan?.scan)
+        const { store, withDeliveriesPaused = (task) => task() } = this.#deps
+        const eraser = await replaceAccountInStreams(store, pending, { job, scan, cutoff, newIds, onStreamDone })
+        await withDeliveriesPaused(async () => {
+          await job.rewritePage(() => planProgressRewrites(store, eraser, cutoff))
+          await this.#resumeLanes()
+        })
         newIds.clear()
       },
       end: async ({ streams, events }, { holdIds }) => {

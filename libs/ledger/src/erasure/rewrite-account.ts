@@ -3,9 +3,10 @@ import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { readFirstOwnEvent, type EventStore, type EventReplacement } from '#store'
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
 import type { PendingErasure } from '../rewrite/journal-entries.js'
+import { isOwnEvent } from '../stored-events/own-events.js'
 import { accessLogStream } from '../streams.js'
 import { openErasableStream } from './erasable-stream.js'
-import { createEraser } from './eraser.js'
+import { createEraser, type Eraser } from './eraser.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import { isCallbackStream, sortStreamsForErasure, type AccountScan } from './find-account.js'
 import { planLegacyCursorRewrites } from './legacy-cursors.js'
@@ -46,7 +47,7 @@ const isNewRoomStream = async (store: EventStore, stream: string, pending: Pendi
  * Replaces the account with its alias in the streams that the scan found. Safe to repeat after a failure at any point.
  * @throws StoreUnavailableError
  */
-export const replaceAccountInStreams = async (store: EventStore, pending: PendingErasure, options: RewriteOptions): Promise<void> => {
+export const replaceAccountInStreams = async (store: EventStore, pending: PendingErasure, options: RewriteOptions): Promise<Eraser> => {
   const { job, scan, cutoff, newIds, onStreamDone } = options
   const eraser = createEraser({ ...pending, referencedIds: scan.referencedIds }, newIds)
 
@@ -110,4 +111,11 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
   if (scan.hasLegacyCursors) {
     await job.rewritePage(() => planLegacyCursorRewrites(store, cutoff))
   }
+  return eraser
+}
+
+/** Deliveries continue during an erasure, so the progress that they have saved since it began can have old room IDs and event IDs. */
+export const planProgressRewrites = async (store: EventStore, eraser: Eraser, cutoff: bigint): Promise<readonly EventReplacement[]> => {
+  const events = await Array.fromAsync(store.readAll({ after: cutoff, prefixes: ['webhook-', 'forward-'] }))
+  return eraser.eraseIn(events.filter(isOwnEvent))
 }

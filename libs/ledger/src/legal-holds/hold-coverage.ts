@@ -1,14 +1,12 @@
 import { LRUCache } from 'lru-cache'
-import { getRoomIdOfStream, toOnAirStreamName, toRoomStreamName } from '#room'
+import { getRoomIdOfStream } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { isRoomIdValue } from '../stored-events/callback-body.js'
-import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { readCallbackValues } from '../stored-events/stored-callback.js'
-import { readOptionalStream, readStoredEvents } from '../stored-events/stream-pages.js'
+import { readStoredEvents } from '../stored-events/stream-pages.js'
 import { isStoredCallbackStream, legalHoldsStream } from '../streams.js'
-import { readLegalHolds, type LegalHold } from './hold-records.js'
-
-type ActiveHold = Pick<LegalHold, 'holdId' | 'roomId' | 'account'>
+import { readLegalHolds } from './hold-records.js'
+import { RoomHolds, selectByNamedAccounts, type ActiveHold } from './room-holds.js'
 
 /**
  * Decides which holds cover an event. It caches what it reads, so use a new instance for each decision that must be current. The methods
@@ -16,7 +14,7 @@ type ActiveHold = Pick<LegalHold, 'holdId' | 'roomId' | 'account'>
  */
 export class HoldCoverage {
   readonly #log: EventLog
-  readonly #holdsByRoom = new LRUCache<string, readonly string[]>({ max: 10_000 })
+  readonly #holdsByRoom = new LRUCache<string, RoomHolds>({ max: 10_000 })
   readonly #heldCallbacksByStream = new Map<string, ReadonlyMap<unknown, readonly string[]>>()
   readonly holds: readonly ActiveHold[]
 
@@ -34,7 +32,7 @@ export class HoldCoverage {
   async findForEvent(event: RecordedEvent): Promise<readonly string[]> {
     const roomId = getRoomIdOfStream(event.stream)
     if (roomId !== undefined) {
-      return this.findForRoom(roomId)
+      return (await this.loadRoom(roomId)).findForEvent(event)
     }
     if (this.holds.length === 0 || event.foreign !== undefined) {
       return []
@@ -48,25 +46,23 @@ export class HoldCoverage {
     return isStoredCallbackStream(event.stream) ? this.#findForCallback(event) : []
   }
 
+  /** Returns the holds that cover any part of the room. */
   async findForRoom(roomId: string): Promise<readonly string[]> {
-    const cached = this.#holdsByRoom.get(roomId)
-    if (cached) {
-      return cached
-    }
-    const holdIds = new Set(this.#select((hold) => hold.roomId === roomId))
-    const hasAccountHolds = this.holds.some(({ account }) => account !== undefined)
-    for (const stream of hasAccountHolds ? [toRoomStreamName(roomId), toOnAirStreamName(roomId)] : []) {
-      for await (const event of readOptionalStream(this.#log, stream)) {
-        this.#findByNamedAccounts(event).forEach((holdId) => holdIds.add(holdId))
-      }
-    }
-    this.#holdsByRoom.set(roomId, [...holdIds])
-    return [...holdIds]
+    return (await this.loadRoom(roomId)).holdIds
+  }
+
+  async loadRoom(roomId: string): Promise<RoomHolds> {
+    const room = this.#holdsByRoom.get(roomId) ?? (await RoomHolds.load(this.#log, roomId, this.holds))
+    this.#holdsByRoom.set(roomId, room)
+    return room
   }
 
   #findForCallback(event: RecordedEvent): readonly string[] {
     const roomIds = readCallbackValues(event).filter(isRoomIdValue)
-    return [...this.#select(({ roomId }) => roomIds.some(({ text }) => text === roomId)), ...this.#findByNamedAccounts(event)]
+    return [
+      ...this.#select(({ roomId }) => roomIds.some(({ text }) => text === roomId)),
+      ...selectByNamedAccounts(this.holds, event).map(({ holdId }) => holdId),
+    ]
   }
 
   /** The record of a replay stays with its quarantined callback, which would otherwise look as if it had never been replayed. */
@@ -82,11 +78,6 @@ export class HoldCoverage {
       this.#heldCallbacksByStream.set(stream, heldCallbacks)
     }
     return this.#heldCallbacksByStream.get(stream)!.get(data['eventId']) ?? []
-  }
-
-  #findByNamedAccounts(event: RecordedEvent): readonly string[] {
-    const names = listNamedAccounts(event)
-    return this.#select(({ account }) => account !== undefined && names.some((name) => isAccountOrItsBot(name, account)))
   }
 
   #select(isMatch: (hold: ActiveHold) => boolean): readonly string[] {

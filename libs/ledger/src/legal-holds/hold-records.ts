@@ -3,10 +3,15 @@ import type { EventLog } from '#store'
 import { readOptionalStream } from '../stored-events/stream-pages.js'
 import { legalHoldsStream } from '../streams.js'
 
-/** What a hold preserves. Exactly one of the fields is present. */
+export const holdScopes = ['rooms', 'broadcasts'] as const
+export type HoldScope = (typeof holdScopes)[number]
+
+/** What a hold preserves. Either `roomId` or `account` is present. */
 export interface LegalHoldSubject {
   readonly roomId?: string
   readonly account?: string
+  /** Whether a hold on an account covers whole rooms, or only the broadcasts in which an event names the account. */
+  readonly scope?: HoldScope
 }
 
 /** A legal hold keeps the records of a room or an account from being erased or expiring. */
@@ -28,8 +33,12 @@ interface HoldEventData extends LegalHoldSubject {
   readonly requestedBy: Requester
 }
 
-export const toHoldSubject = ({ roomId, account }: LegalHoldSubject): { roomId: string } | { account: string } =>
-  roomId === undefined ? { account: account! } : { roomId }
+export const toHoldSubject = ({
+  roomId,
+  account,
+  scope = 'rooms',
+}: LegalHoldSubject): { roomId: string } | { account: string; scope: HoldScope } =>
+  roomId === undefined ? { account: account!, scope } : { roomId }
 
 /**
  * Reads all holds, oldest first. The result is never cached, because another instance can place a hold at any time.

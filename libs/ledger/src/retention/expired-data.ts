@@ -136,6 +136,23 @@ export const planRoomExpiry = async (
   return { roomId, isWholeRoom: false, lives: count, streams: [...onAir, { stream, ranges, data: { lives, until } }] }
 }
 
+/**
+ * Limits a room's expiry to what no hold covers. Broadcasts expire oldest first, so a held broadcast also keeps the later ones.
+ * @param planBefore Plans the room's expiry with another cutoff.
+ */
+export const withoutHeldData = async (
+  expiry: RoomExpiry,
+  cutoff: string,
+  coverage: HoldCoverage,
+  planBefore: (cutoff: string) => Promise<RoomExpiry | undefined>,
+): Promise<RoomExpiry | undefined> => {
+  const { holdIds, heldSince } = await coverage.loadRoom(expiry.roomId)
+  if (holdIds.length === 0) {
+    return expiry
+  }
+  return heldSince === undefined ? undefined : planBefore(heldSince < cutoff ? heldSince : cutoff)
+}
+
 /** Yields the events of these types that occurred before `to`, in log order. */
 export type OldEventReader = (query: { readonly types: readonly string[]; readonly to: string }) => AsyncIterable<RecordedEvent>
 

@@ -7,6 +7,7 @@ import {
   selectOldLifeEnds,
   planRoomExpiry,
   readExpiredCallbacks,
+  withoutHeldData,
 } from './expired-data.js'
 
 /** The data that is older than a cutoff. Only `RETENTION_SCOPE=all` empties `lives` and `callbacks`. */
@@ -15,7 +16,7 @@ export interface RetentionPreview {
   /** The earlier broadcasts of room IDs that are still in use. */
   readonly lives: { count: number; events: number }
   callbacks: number
-  /** The number of rooms whose old data stays because of a legal hold. They are not part of the other counts. */
+  /** The number of rooms whose old data stays because of a legal hold. That data is not part of the other counts. */
   heldRooms: number
 }
 
@@ -28,14 +29,17 @@ export const previewRetention = async (log: EventLog, cutoff: string, signal: Ab
   const coverage = await HoldCoverage.load(log)
   const readOldEvents = createOldEventScanner(log, signal)
   for await (const roomId of findRooms(readOldEvents, [selectOldLifeEnds(cutoff)])) {
-    const expiry = await planRoomExpiry(log, { roomId, cutoff })
-    if (expiry && (await coverage.findForRoom(roomId)).length > 0) {
-      preview.heldRooms += 1
-    } else if (expiry) {
-      const totals = expiry.isWholeRoom ? preview.rooms : preview.lives
-      totals.count += expiry.isWholeRoom ? 1 : expiry.lives
-      totals.events += countExpiredEvents(expiry.streams)
+    const plan = (before: string): ReturnType<typeof planRoomExpiry> => planRoomExpiry(log, { roomId, cutoff: before })
+    const expiry = await plan(cutoff)
+    if (!expiry) {
+      continue
     }
+    const unheld = await withoutHeldData(expiry, cutoff, coverage, plan)
+    const events = countExpiredEvents(unheld?.streams ?? [])
+    const totals = expiry.isWholeRoom ? preview.rooms : preview.lives
+    totals.count += expiry.isWholeRoom ? Number(unheld === expiry) : (unheld?.lives ?? 0)
+    totals.events += events
+    preview.heldRooms += Number(events < countExpiredEvents(expiry.streams))
   }
   for await (const _event of readExpiredCallbacks(log, cutoff, readOldEvents)) {
     preview.callbacks += 1

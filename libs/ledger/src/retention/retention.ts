@@ -19,6 +19,7 @@ import {
   readExpiredCallbacks,
   selectOldLifeEnds,
   toRanges,
+  withoutHeldData,
   type OldEventReader,
 } from './expired-data.js'
 import { inspectBatches } from './interrupted-batches.js'
@@ -164,16 +165,24 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   }
 
   /** The candidates come from an index, which may lag and ignores open operations, so each room is checked against its stream. */
-  const emptyRooms = async (type: BatchType, candidates: readonly string[], cutoff: string): Promise<void> => {
+  const emptyRooms = async (candidates: readonly string[], cutoff: string, { wholeRooms = false } = {}): Promise<void> => {
     const coverage = await HoldCoverage.load(store)
     const rooms: RoomExpiry[] = []
     for (const roomId of new Set(candidates)) {
-      const room = stopping.signal.aborted ? undefined : await runLogTask('planRoomExpiry', { roomId, cutoff })
-      const isInScope = room?.isWholeRoom === (type === 'RoomsEmptied') && (scope === 'all' || room.lives === 0)
-      if (isInScope && (await coverage.findForRoom(roomId)).length === 0) {
+      const plan = (before: string): Promise<RoomExpiry | undefined> => runLogTask('planRoomExpiry', { roomId, cutoff: before })
+      const expiry = stopping.signal.aborted ? undefined : await plan(cutoff)
+      const isInScope = expiry?.isWholeRoom === wholeRooms && (scope === 'all' || expiry.lives === 0)
+      const room = isInScope && (await withoutHeldData(expiry, cutoff, coverage, plan))
+      if (room) {
         rooms.push(room)
       }
     }
+    for (const [isWholeRoom, group] of Map.groupBy(rooms, (room) => room.isWholeRoom)) {
+      await runRoomBatches(isWholeRoom ? 'RoomsEmptied' : 'EventsEmptied', group, cutoff)
+    }
+  }
+
+  const runRoomBatches = async (type: BatchType, rooms: readonly RoomExpiry[], cutoff: string): Promise<void> => {
     const shortRooms = rooms.filter((room) => !isLongRoom(room))
     if (shortRooms.length > 0 && !stopping.signal.aborted) {
       await runBatch(type, cutoff, (context) => emptyShortRooms(context, shortRooms))
@@ -225,11 +234,11 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   }
 
   const emptyExpiredData = async (cutoff: string): Promise<void> => {
-    await forEachBatch(listDestroyedRooms(cutoff), roomsPerBatch, (roomIds) => emptyRooms('RoomsEmptied', roomIds, cutoff))
+    await forEachBatch(listDestroyedRooms(cutoff), roomsPerBatch, (roomIds) => emptyRooms(roomIds, cutoff, { wholeRooms: true }))
     // An expired room keeps its stream while it has a recent decision, and the room index does not list it.
     const emptiedInPlace = { types: [livesEmptiedEventType], to: getTime() }
     const rooms = findRooms(readOldEvents, scope === 'all' ? [emptiedInPlace, selectOldLifeEnds(cutoff)] : [emptiedInPlace])
-    await forEachBatch(rooms, roomsPerBatch, (roomIds) => emptyRooms('EventsEmptied', roomIds, cutoff))
+    await forEachBatch(rooms, roomsPerBatch, (roomIds) => emptyRooms(roomIds, cutoff))
     if (scope !== 'all') {
       return
     }

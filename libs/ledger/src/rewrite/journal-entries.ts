@@ -8,6 +8,8 @@ export type MentionPolicy = (typeof mentionPolicies)[number]
 export interface ErasureCounts {
   readonly rooms: number
   readonly events: number
+  /** The number of active rooms whose current text changes. Omitted if there are none. */
+  readonly activeRoomsChanged?: number
 }
 
 /** The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */

@@ -4,6 +4,7 @@ import { getRoomIdOfStream } from '#room'
 import { StoreUnavailableError, type EventReplacement, type EventStore, type RecordedEvent } from '#store'
 import type { EnvelopeContext } from '../envelope.js'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { RoomHolds } from '../legal-holds/room-holds.js'
 import { expiredRoomStreamPrefix, merkleTreeStreams } from '../streams.js'
 import { ErasureJournal } from './erasure-journal.js'
 import { getErasureId } from './erasure-recorder.js'
@@ -38,8 +39,8 @@ export class RewriteJob {
   readonly #revisionsByStream = new Map<string, number[]>()
   /** The changes that the read models do not have yet. A renamed stream is listed under both of its names. */
   readonly #waiting = { streams: new Set<string>(), ids: new Map<string, string>(), positions: new Set<bigint>() }
-  /** A room that this attempt has begun to change is finished even if a hold arrives, so that no room is left in two halves. */
-  readonly #startedRooms = new Set<string>()
+  /** A room that this attempt has begun to change is finished under the holds that it had then, so that no room is left in two halves. */
+  readonly #startedRooms = new Map<string, RoomHolds>()
   #locks = new DisposableStack()
   #needsRebuild: boolean
   #lastMarker = -1n
@@ -86,7 +87,7 @@ export class RewriteJob {
 
   /** Registers a room that an earlier attempt has left half changed. */
   addStartedRoom(roomId: string): void {
-    this.#startedRooms.add(roomId)
+    this.#startedRooms.set(roomId, new RoomHolds())
   }
 
   /** Delays appends to a stream that moves. The lock outlasts a failed attempt, because an append to half a stream would leave a gap. */
@@ -200,15 +201,15 @@ export class RewriteJob {
     const allowed: EventReplacement[] = []
     for (const replacement of page) {
       const roomId = getRoomIdOfStream(replacement.before.stream)
-      const isStarted = roomId !== undefined && this.#startedRooms.has(roomId)
-      const holdIds = isStarted ? [] : await coverage.findForEvent(replacement.before)
+      const room = roomId === undefined ? undefined : (this.#startedRooms.get(roomId) ?? (await coverage.loadRoom(roomId)))
+      const holdIds = room ? room.findForReplacement(replacement) : await coverage.findForEvent(replacement.before)
       holdIds.forEach((holdId) => this.holdIds.add(holdId))
       if (holdIds.length > 0) {
         continue
       }
       allowed.push(replacement)
       if (roomId !== undefined) {
-        this.#startedRooms.add(roomId)
+        this.#startedRooms.set(roomId, room!)
       }
     }
     return allowed

@@ -73,12 +73,12 @@ export const problemTypes = {
   'account-in-use': define(
     409,
     'Account in use',
-    'The account owns an active room, the erasure would rename an active room, or an open operation names the account. The next callback would store the account again, so transfer or destroy those rooms first. `LIVE_ADMIN_ACCOUNT` is always in use.',
+    'The account is the owner, an admin, or in a seat of an active room, the erasure would rename an active room, or an open operation names the account. The next callback would store the account again, so it must leave those rooms first. `LIVE_ADMIN_ACCOUNT` is always in use.',
   ),
   'legal-hold': define(
     409,
     'Under legal hold',
-    'The erasure would change events that a legal hold covers, so nothing was changed. `holdIds` lists the holds.',
+    'The erasure would change events that a legal hold covers, so nothing was changed. `holdIds` lists the holds, and `roomIds` the rooms.',
   ),
   'erasure-running': define(
     409,

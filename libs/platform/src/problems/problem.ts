@@ -8,6 +8,7 @@ export interface ProblemOptions {
   readonly errors?: Readonly<Record<string, readonly string[]>> | undefined
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string; readonly requestId?: string } | undefined
   readonly operationId?: string | undefined
+  readonly roomIds?: readonly string[] | undefined
   readonly holdIds?: readonly string[] | undefined
   /** The value of the `Retry-After` header, in seconds. */
   readonly retryAfter?: number | undefined
@@ -33,7 +34,7 @@ export class Problem extends Error {
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
-    const { type, detail, errors, vendor, operationId, holdIds } = this.options
+    const { type, detail, errors, vendor, operationId, holdIds, roomIds } = this.options
     const { title, status } = problemTypes[type]
     return {
       type: `/problems/${type}`,
@@ -46,6 +47,7 @@ export class Problem extends Error {
       vendor,
       operationId,
       holdIds,
+      roomIds,
     }
   }
 }

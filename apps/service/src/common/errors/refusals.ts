@@ -129,7 +129,8 @@ const problems: {
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),
   'account-in-use': ({ roomIds }) => ({
     type: 'account-in-use',
-    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}. Transfer or destroy those rooms first.`,
+    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}. Transfer or destroy those rooms first, or remove the account from their seats and admins. If it has already left, run a reconciliation check with POST /v1/rooms/{roomId}/reconcile.`,
+    roomIds: roomIds.slice(0, maxListedRooms),
     errors: { account: roomIds.slice(0, maxListedRooms).map((roomId) => `is in use in room ${roomId}`) },
   }),
   'admin-account': () => ({
@@ -138,10 +139,11 @@ const problems: {
     errors: { account: ['is LIVE_ADMIN_ACCOUNT'] },
   }),
   'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
-  'legal-hold': ({ holdIds }) => ({
+  'legal-hold': ({ holdIds, roomIds }) => ({
     type: 'legal-hold',
-    detail: `The erasure would change events that are under ${holdIds.length} legal hold(s), so nothing was changed. Repeat the request after their release.`,
+    detail: `The erasure would change events that are under ${holdIds.length} legal hold(s), in ${roomIds.length} room(s), so nothing was changed. Repeat the request after their release.`,
     holdIds,
+    roomIds: roomIds.slice(0, maxListedRooms),
   }),
   'erasure-running': ({ erasureId }) => ({
     type: 'erasure-running',
