@@ -111,6 +111,16 @@ describe('a legal hold', () => {
     expect([room.covers, room.warning, account.warning]).toEqual([{ rooms: 1 }, undefined, expect.any(String)])
   })
 
+  it('warns about the old ID of a renamed room', async () => {
+    await broadcast('live_dorothea', 'dorothea', 0)
+    const { headers } = await erase('dorothea').expect(202)
+    await eventually(async () => (await get(headers['location']!)).status === 'done')
+    expect((await place({ roomId: 'live_dorothea' }).expect(201)).body).toMatchObject({
+      covers: { rooms: 0 },
+      warning: expect.stringContaining('erasure'),
+    })
+  })
+
   it('on broadcasts blocks only the erasures that would change them, which includes renaming their room', async () => {
     const { holdId } = (await place({ account: 'star', scope: 'broadcasts' }).expect(201)).body
     expect((await erase('second').expect(409)).body).toMatchObject({ holdIds: [holdId], roomIds: ['hall'] })

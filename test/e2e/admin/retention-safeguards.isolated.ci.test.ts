@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
+import { CallbackIntake } from '#ledger/inbox'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { findFilesContaining } from '../../support/file-search.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
@@ -71,6 +72,23 @@ it('leaves the name of an expired room in no file, and reminds an erasure of the
   await eventually(async () => (await get(headers['location']!)).status === 'done')
   await world.restart({}, () => expect(findFilesContaining(world.directory, 'annabelle')).toEqual([]))
   expect(body.remaining).toContainEqual(expect.stringMatching(/subscribers.*expired/))
+})
+
+it('waits for the inbox, in which a held account uses an old room again', async () => {
+  await broadcast('hall', 'annabelle')
+  await broadcast('free', 'annabelle')
+  await world.api('post', '/v1/legal-holds').send({ account: 'ben', reason: 'Case 7' }).expect(201)
+  // Until the intake starts, callbacks stay in the inbox.
+  const { start } = CallbackIntake.prototype
+  const { mock } = vi.spyOn(CallbackIntake.prototype, 'start').mockReturnValue()
+  await world.restart()
+  await sendCallbacks(world, buildCreateCallback('hall', 'ben', Date.now()))
+  await world.restart(retention)
+  await expectRetention({ rooms: 0, pauseCause: 'inbox-backlog' })
+
+  start.apply(mock.contexts.at(-1), mock.lastCall!)
+  await expectRetention({ rooms: 1 })
+  expect((await get('/v1/rooms/hall/owners')).items).toMatchObject([{ to: 'annabelle' }, { to: 'ben' }])
 })
 
 it.each([8 * hourMs, 730 * dayMs])('waits while the clock is %i ms ahead, and uses the right time once it is corrected', async (leadMs) => {

@@ -326,7 +326,8 @@ export class AccountErasureService {
       recorder: this.#recorder,
       requesterId: pending.by.id,
       rewrite: async (job) => {
-        const isRenamed = (stream: string): boolean => plan?.renamedStreams.has(stream) ?? containsAccount(stream, account)
+        const isRenamed = (stream: string): boolean =>
+          plan && mentions === 'keep' ? plan.renamedStreams.has(stream) : containsAccount(stream, account)
         this.#lanePause ??= this.#deps.pauseLanes?.((stream) => isRenamed(stream) || stream.includes(pending.alias))
         const cutoff = plan ? position : await job.appendMarker()
         const scan = await this.#planner.scan(pending, plan?.scan)
