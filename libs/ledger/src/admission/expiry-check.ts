@@ -71,7 +71,12 @@ export class ExpiryCheck {
   /** Retention empties a room's oldest lives first, so only a callback from before the first remaining life can have expired. */
   async #selectWithoutLife(roomId: string, old: readonly Candidate[], candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
     const { ledger } = this.#deps
-    const { life } = await ledger.loadCurrent(roomId)
+    const { life, firstRevision } = await ledger.loadCurrent(roomId)
+    // A long room expires in several steps, oldest events first.
+    const isHalfEmptied = firstRevision > 0 && life?.status === 'destroyed' && life.updatedAt < this.#emptiedBefore.latest!
+    if (isHalfEmptied) {
+      return old
+    }
     if (old.every((candidate) => life?.createdAt && life.createdAt <= getTime(candidate))) {
       return []
     }

@@ -43,6 +43,19 @@ it('reads nothing for a new room on a ledger without erasures', async () => {
   expect(reads.flatMap(({ mock }) => mock.calls)).toEqual([])
 })
 
+it('does not add to an expired room that an interrupted retention run has half moved', async () => {
+  const store = createMemoryStore()
+  const createdAt = Date.UTC(2020, 0, 1)
+  const destroy = buildDestroyCallback('hall', createdAt + 1000)
+  const create = buildCreate('hall', createdAt)
+  await createTestReceiver(store).receiveAll([create, { ...create, command: destroy.CallbackCommand, body: JSON.stringify(destroy) }])
+  await store.append('erasing', [createNonRoomEvent('RoomsEmptied', { erasureId: 'b1', before: now }, now)], 'any')
+  const readStream = (stream, options) =>
+    store.readStream(stream, stream === 'room-hall' ? { ...options, from: options?.from || 1 } : options)
+
+  expect(await createTestReceiver({ ...store, readStream }, { days: 30 }).receive(create)).toEqual({ kind: 'ignored', cause: 'expired' })
+})
+
 /** Records broadcasts in a room that is named after its owner. */
 const recordBroadcasts = async (count: number) => {
   const fixture = await openErasureFixture()
