@@ -14,6 +14,7 @@ import {
   type LogTaskRunner,
   type RetentionService,
 } from '#ledger'
+import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { withForeignEvents, markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
@@ -49,6 +50,7 @@ export const erasureProviders: Provider[] = [
       FEED,
       DeliveriesService,
       CallbackGateway,
+      Coverage,
       CALLBACK_RECEIVER,
       Clock,
       ShutdownSignal,
@@ -62,6 +64,7 @@ export const erasureProviders: Provider[] = [
       feed: Feed,
       deliveries: DeliveriesService,
       gateway: CallbackGateway,
+      coverage: Coverage,
       receiver: CallbackReceiver,
       clock: Clock,
       shutdown: ShutdownSignal,
@@ -78,6 +81,7 @@ export const erasureProviders: Provider[] = [
           withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
           pauseLanes: (isAffected) => deliveries.pauseLanes(isAffected),
           flushQueuedEvents: () => gateway.flush(),
+          confirmOtherInboxes: () => coverage.confirmOtherInboxes(),
           onErased: (account, mentions) => {
             receiver.presence.forgetAccount(account)
             return eraseFromSandbox(settings, account, mentions, logger)

@@ -3152,6 +3152,17 @@ export interface components {
       /** @description The affected room. It is null for `admin-account`. */
       roomId: string | null
     }
+    /** @description An instance whose inbox may hold callbacks that the ledger lacks. */
+    SilentInstance: {
+      id: string
+      /** @description The ID and the host name, for messages. */
+      name: string
+      /**
+       * Format: date-time
+       * @description Everything that the instance received before this time is recorded.
+       */
+      since: string
+    }
     /** @description An occurrence of the account ID in a text field. It may be a coincidence rather than a reference to the account. */
     Mention: {
       /** @description The room that the text belongs to, or null if there is none. */
@@ -3181,6 +3192,8 @@ export interface components {
       erasureId?: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       mentions?: {
         total: number
         /** @description The number of mentions that the erasure leaves in place. */
@@ -3216,6 +3229,8 @@ export interface components {
       mentions?: components['schemas']['MentionCounts']
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       requestedBy: components['schemas']['Requester']
@@ -3236,6 +3251,8 @@ export interface components {
       mentions?: components['schemas']['MentionCounts']
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       requestedBy: components['schemas']['Requester']

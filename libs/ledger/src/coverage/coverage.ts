@@ -13,13 +13,7 @@ import {
 } from '#room'
 import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
-import {
-  describeUndrainedInstance,
-  findUndrainedInstances,
-  listOtherInstances,
-  toSilentInstance,
-  type SilentInstance,
-} from './other-instances.js'
+import { findUndrainedInstances, listOtherInstances, toSilentInstance, type SilentInstance } from './other-instances.js'
 import type { RunTracker } from './run-tracker.js'
 
 export interface CoverageDeps {
@@ -145,14 +139,12 @@ export class Coverage {
     const now = this.deps.now()
     const silent = others.filter((run) => run.waitingSince !== undefined || isInstanceSilent(run, now))
     const areReportsFresh = others.every(({ until, askedAt }) => askedAt === undefined && now - until < freshReportMs)
-    return silent.length > 0 || areReportsFresh
-      ? silent.map(toSilentInstance)
-      : findUndrainedInstances(this.log, this.deps.tracker.instance)
+    return silent.length > 0 || areReportsFresh ? silent.map(toSilentInstance) : this.confirmOtherInboxes()
   }
 
-  /** Gives the other instances up to 5 s to confirm that their inboxes are drained. Returns a sentence about each that does not. */
-  async confirmOtherInboxes(): Promise<readonly string[]> {
-    return this.isShared ? (await findUndrainedInstances(this.log, this.deps.tracker.instance)).map(describeUndrainedInstance) : []
+  /** Gives the other instances up to 5 s to confirm that their inboxes are drained. Returns those that do not. */
+  async confirmOtherInboxes(): Promise<readonly SilentInstance[]> {
+    return this.isShared ? findUndrainedInstances(this.log, this.deps.tracker.instance) : []
   }
 
   private async refresh(): Promise<void> {

@@ -1,6 +1,7 @@
 import { KeyedMutex } from '#async'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, withoutForeignEvents, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
+import type { SilentInstance } from '../coverage/other-instances.js'
 import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../envelope.js'
 import type { ErasureCounts, MentionCounts, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../streams.js'
@@ -15,6 +16,8 @@ export interface RecordedErasure extends ErasureCounts {
   readonly mentions?: MentionCounts
   /** The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
   readonly holdIds?: readonly string[]
+  /** The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+  readonly silentInstances?: readonly SilentInstance[]
   /** Null if the person who requested the erasure has since been erased. */
   readonly reason: string | null
   readonly requestedBy: Requester
@@ -23,9 +26,27 @@ export interface RecordedErasure extends ErasureCounts {
 
 /** Returns the public fields of an erasure. The requester is redacted too, because the requester may be the erased person. */
 export const describeErasure = (pending: PendingErasure): Omit<RecordedErasure, 'status'> => {
-  const { erasureId, account, alias, reason, by, requestedAt, mentionCounts, plannedCounts = { rooms: 0, events: 0 } } = pending
+  const {
+    erasureId,
+    account,
+    alias,
+    reason,
+    by,
+    requestedAt,
+    mentionCounts,
+    silentInstances = [],
+    plannedCounts = { rooms: 0, events: 0 },
+  } = pending
   const requestedBy = isAccountOrItsBot(by.onBehalfOf, account) ? { ...by, onBehalfOf: alias } : by
-  return { erasureId, reason, ...plannedCounts, ...(mentionCounts && { mentions: mentionCounts }), requestedBy, requestedAt }
+  return {
+    erasureId,
+    reason,
+    ...plannedCounts,
+    ...(mentionCounts && { mentions: mentionCounts }),
+    ...(silentInstances.length > 0 && { silentInstances }),
+    requestedBy,
+    requestedAt,
+  }
 }
 
 /** The permanent list of the erasures that have rewritten all their events. Every method can throw StoreUnavailableError. */
@@ -54,7 +75,8 @@ export class ErasureHistory {
   async #readAll(): Promise<readonly RecordedErasure[]> {
     await this.#readNewEvents()
     return Array.fromAsync(readStoredEvents(this.#store, erasuresStream, this.#revisions), ({ data, metadata }): RecordedErasure => {
-      const { erasureId, reason, requestedBy, rooms, events, mentions, holdIds, activeRoomsChanged } = data as unknown as RecordedErasure
+      const { erasureId, reason, requestedBy, rooms, events, mentions, holdIds, activeRoomsChanged, silentInstances } =
+        data as unknown as RecordedErasure
       const status = this.#completedIds.has(erasureId) ? 'done' : 'running'
       const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
       return {
@@ -65,6 +87,7 @@ export class ErasureHistory {
         ...(activeRoomsChanged !== undefined && { activeRoomsChanged }),
         ...(mentions && { mentions }),
         ...(holdIds && { holdIds }),
+        ...(silentInstances && { silentInstances }),
         reason,
         requestedBy,
         requestedAt,

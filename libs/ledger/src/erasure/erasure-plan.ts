@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import { describeUndrainedInstance, type SilentInstance } from '../coverage/other-instances.js'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
@@ -243,7 +244,9 @@ export const describeUnerasedData = ({
   mentions,
   holdIds = [],
   activeRoomsChanged,
+  silentInstances = [],
 }: {
+  readonly silentInstances?: readonly SilentInstance[]
   readonly mentions?: MentionCounts
   readonly activeRoomsChanged?: number
   readonly holdIds?: readonly string[]
@@ -254,6 +257,7 @@ export const describeUnerasedData = ({
         `The vendor still has the original text of ${activeRoomsChanged} active room(s), such as a room name. Change it there, or a later callback can record it again.`,
       ]
     : []),
+  ...silentInstances.map(describeUndrainedInstance),
   ...holdIds.map(
     (holdId) => `Some events were not erased, because legal hold ${holdId} came to cover them. Erase the account again after its release.`,
   ),

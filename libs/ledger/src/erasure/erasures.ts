@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { getRoomIdOfStream } from '#room'
 import { withForeignEvents, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import type { SilentInstance } from '../coverage/other-instances.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type {
   ErasureCounts,
@@ -39,6 +40,8 @@ export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'stam
   readonly pauseLanes?: (isAffected: (stream: string) => boolean) => AsyncDisposable
   /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
+  /** Waits for the other instances to drain their inboxes, and returns those that do not. */
+  readonly confirmOtherInboxes?: () => Promise<readonly SilentInstance[]>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string, mentions: MentionPolicy) => Promise<void>
 }
@@ -190,11 +193,12 @@ export class AccountErasureService {
       }
       const result = await this.#runExclusively(async () => {
         await this.#deps.flushQueuedEvents?.()
+        const silentInstances = (await this.#deps.confirmOtherInboxes?.()) ?? []
         const plan = await this.#planner.plan(request)
         // A repeated request needs a new erasure only if the account has appeared in new events.
         const earlierId = pending?.erasureId ?? this.#unconfirmed.get(account)?.erasureId
         const repeated = earlierId !== undefined && plan.events === 0 ? await this.#find(earlierId) : undefined
-        const erasure = repeated ?? (await this.#begin({ ...request, erasureId: randomUUID() }, plan, onRegistered))
+        const erasure = repeated ?? (await this.#begin({ ...request, silentInstances, erasureId: randomUUID() }, plan, onRegistered))
         this.#unconfirmed.delete(account)
         return erasure
       })

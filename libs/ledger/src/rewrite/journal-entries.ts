@@ -1,5 +1,6 @@
 // The stored format of the journal. A job that any release has left unfinished must still be readable.
 import type { EmptiedEventData, Requester } from '#room'
+import type { SilentInstance } from '../coverage/other-instances.js'
 
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]
@@ -67,6 +68,8 @@ export interface PendingBatch extends JournalEntry {
 }
 
 export interface ErasureRequest extends ErasureSubject {
+  /** The other instances that did not confirm an empty inbox before the erasure began. */
+  readonly silentInstances?: readonly SilentInstance[]
   readonly reason: string
   readonly by: Requester
 }

@@ -1,0 +1,57 @@
+import { randomBytes } from 'node:crypto'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { expectInboxToDrain } from '../../support/store-outage.js'
+import { startTcpProxy, type TcpProxy } from '../../support/tcp-proxy.js'
+import { createWorld, type World } from '../../support/world.js'
+
+let first: World
+let second: World
+/** Between the second instance and the store. */
+let proxy: TcpProxy
+
+beforeAll(async () => {
+  const settings = { EVENT_STORE_PREFIX: randomBytes(6).toString('hex') }
+  first = await createWorld(settings, {}, 'eventstoredb')
+  proxy = await startTcpProxy(() => first.store.url)
+  second = await createWorld({ ...settings, EVENT_STORE_URL: `esdb://${new URL(proxy.url).host}?tls=false` })
+})
+afterAll(async () => {
+  await second.close()
+  await proxy.close()
+  await first.close()
+})
+
+const listGaps = async () => (await first.api('get', '/v1/coverage').expect(200)).body.items
+const broadcast = (world: World, roomId: string, owner: string) =>
+  sendCallbacks(world, buildCreateCallback(roomId, owner, Date.now() - 1000), buildDestroyCallback(roomId, Date.now()))
+const erase = async (account: string): Promise<string> =>
+  (await first.api('post', '/v1/erasures').send({ account, reason: 'Requested' })).body.remaining.join(' ')
+
+it('reports no gap and no doubt after a rolling restart', async () => {
+  await broadcast(first, 'stage', 'benedict')
+  await second.restart()
+  await first.restart()
+
+  expect(await erase('benedict')).not.toContain('did not confirm')
+  expect(await listGaps()).toEqual([])
+})
+
+it('names an instance that is cut off, in an erasure and as a gap, until it has returned and drained', async () => {
+  await broadcast(first, 'hall', 'annabelle')
+  proxy.setBlocked(true)
+  proxy.resetConnections()
+  const cutOffAt = new Date().toISOString()
+  await broadcast(second, 'garden', 'annabelle')
+
+  expect(await erase('annabelle')).toMatch(/The instance \w+ on .+ did not confirm.+repeat the erasure/)
+  expect(await listGaps()).toEqual([{ from: expect.toSatisfy((from) => from <= cutOffAt), to: null, cause: 'instance-silent' }])
+  await first.api('get', '/v1/owner-changes').expect('Ledger-Coverage-Gaps', '1')
+
+  proxy.setBlocked(false)
+  await expect.poll(listGaps, { timeout: 60_000 }).toEqual([])
+  await expectInboxToDrain(second)
+  await first.api('get', '/v1/rooms/garden').expect(200)
+  expect((await first.api('get', '/v1/erasures')).text).toContain('did not confirm')
+  expect(await erase('annabelle')).not.toContain('did not confirm')
+})
