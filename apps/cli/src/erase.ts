@@ -2,11 +2,8 @@ import { listManualErasureSteps, webhookStreamNames } from '#feed/deliveries'
 import { createConsumerStore, createFeed } from '#feed'
 import {
   containsAccount,
-  createAccountErasureService,
-  createRetentionService,
   describeUnerasedData,
   isRefusal,
-  RewriteRunner,
   type AccountErasureService,
   type ErasurePreview,
   type ErasureRequest,
@@ -14,9 +11,8 @@ import {
   type RecordedErasure,
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
-import { withForeignEvents } from '#store'
 import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
-import { logger } from './logger.js'
+import { openLocalRewrites } from './local-rewrites.js'
 import { createProgressReporter } from './progress.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
@@ -50,28 +46,13 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     settings,
     'To erase the account through the running service, call POST /v1/erasures.',
   )
-  const exiting = new AbortController()
   try {
     const feed = createFeed({ store })
     // It is safe to delete the read-model databases, because the service rebuilds them when it starts.
     const removeDerivedFiles = async (): Promise<void> =>
       ['directory', 'audit'].forEach((name) => removeReadModelFile(settings.dataDir, name))
-    const rewriteDeps = {
-      store: withForeignEvents(store),
-      stamp: { sdkAppId: settings.live.sdkAppId, now },
-      derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
-      // Stop retrying when the command exits. A failed erasure resumes the next time the command is run or the service starts.
-      shutdownSignal: exiting.signal,
-      logger,
-    }
-    const runner = new RewriteRunner(rewriteDeps)
-    const retention = createRetentionService({ ...rewriteDeps, days: 0 }, runner)
-    exiting.signal.addEventListener('abort', () => void retention.stop())
-    const { adminAccount } = settings.live
-    const erasures = createAccountErasureService(
-      { ...rewriteDeps, adminAccount, recordsOnAir: settings.live.recordOnAir, loadCursorEncoder: feed.getCursorEncoder },
-      runner,
-    )
+    using rewrites = openLocalRewrites(settings, { store, now }, removeDerivedFiles)
+    const { erasures, retention } = rewrites
     if (!options.dryRun) {
       // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
       await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume())
@@ -93,7 +74,6 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     )
     return options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
   } finally {
-    exiting.abort()
     await store.close()
   }
 }

@@ -75,14 +75,12 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   expect(created.body.keyRemoved).toBe(false)
   await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' })
   await run('backup', 'backup')
-  await world.api('delete', '/v1/webhooks/crm').expect(204)
   await world.api('put', '/v1/consumers/later').send({ from: 'start' })
 
   expect((await run('keys', 'remove', 'partner')).stdout).toContain('keep receiving events')
   await world.restart({}, async () => {
     const { stdout } = await run('restore', 'backup', '--move-to', 'old')
-    expect(stdout).toMatch(/webhook crm .* was deleted after the backup/)
-    expect(stdout).toMatch(/Create them again.*\n {2}consumer later\n.*reload their data:\n {2}webhook crm\n {2}consumer warehouse/)
+    expect(stdout).toMatch(/reload their data:\n {2}webhook crm .* delivers.*\n {2}consumer warehouse\n {2}consumer later/)
   })
 
   expect((await world.api('get', '/v1/webhooks/crm')).body.keyRemoved).toBe(true)

@@ -90,6 +90,7 @@ const command: OperationDetails = {
     'vendor-not-permitted',
     'vendor-refused',
     'not-as-requested',
+    'operation-removed',
     'precondition-failed',
     'idempotency-key-reused',
     'vendor-refused-parameters',

@@ -14,6 +14,8 @@ interface Refusals {
   'inbox-backlog': object
   'reason-required': object
   'idempotency-key-reused': object
+  /** The idempotency key was used, but retention or a restore has removed its operation. */
+  'operation-removed': object
   'not-in-quarantine': { readonly eventId: string }
   'still-not-recognised': { readonly why: string }
   /**

@@ -19,6 +19,7 @@ import {
 import { UnchangedRoomCache } from './drift/unchanged-checks.js'
 import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
 import { readFinishedOperation } from './reading/room-as-of.js'
+import { createGenerationReader } from './reading/room-generations.js'
 import type { RoomTimeline } from './reading/timeline/room-timeline.js'
 import { TimelineCache } from './reading/timeline/timeline-cache.js'
 import type { Refusal } from './refusal.js'
@@ -143,6 +144,9 @@ export const createRoomLedger = (
       const createdMs = toUnixMs(event?.metadata['roomCreatedAt'] ?? valueInBody?.text)
       return createdMs === undefined ? undefined : toRfc3339(createdMs)
     },
+
+    /** Returns the generation of the room's fact with this revision. See `RoomVersion`. */
+    readGeneration: createGenerationReader(store),
 
     /** Finds an operation. The room's timeline is read only if the operation is too old to be in the room's current state. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {

@@ -174,7 +174,8 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
     expect(await run(backupCommand)).toContain('Verified')
-    expect(await run(backupCommand)).toMatch(/^0 events copied/m)
+    // The file name has a resolution of one second.
+    expect(await run(`sleep 1\n${backupCommand}`)).toMatch(/ 0 already present[^]*Verified/)
     await server.close()
   })
 })

@@ -102,7 +102,7 @@ it('keeps a seat callback that arrives before the create of an expired room ID, 
   expect(await downloadAndVerifyExport(world)).toMatchObject({ ok: true, findings: [] })
 })
 
-it('lists lost holds and releases first in the output of a restore, and ends with a reminder', async () => {
+it('lists and carries over the holds and releases that a restored backup lacks', async () => {
   const outside = `${world.directory}-backups`
   onTestFinished(() => rm(outside, { recursive: true, force: true }))
   const run = (...args: string[]) => callProgram(args, buildTestSettings(world.directory, world.sandbox.url), world.directory)
@@ -113,9 +113,9 @@ it('lists lost holds and releases first in the output of a restore, and ends wit
 
   await world.restart({}, async () => {
     const { stdout } = await run('restore', `${outside}/first`, '--move-to', `${outside}/old`)
-    expect(stdout).toMatch(new RegExp(`lacks 1 legal hold.*\n  ${later.holdId} room live_lina`))
-    expect(stdout).toMatch(new RegExp(`lacks the release of 1 legal hold.*\n  ${earlier.holdId} account melina`))
-    expect(stdout.indexOf('legal hold')).toBeLessThan(stdout.indexOf('every erasure'))
-    expect(stdout).toMatch(/Before you start the service, read the note on legal holds above\.\n$/)
+    expect(stdout).toContain(`  legal hold ${later.holdId} on room live_lina`)
+    expect(stdout).toContain(`  release of legal hold ${earlier.holdId} on account melina`)
   })
+
+  expect((await get('/v1/legal-holds?active=true')).items).toEqual([later])
 })

@@ -4,6 +4,7 @@ import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { syncDirectory } from '#store/sqlite'
 import { getErrorCode, UserError } from '../run-command.js'
 import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
+import { assertSpaceForCopy } from './copy-space.js'
 import { copySigningKey } from './signing-key.js'
 
 /**
@@ -76,15 +77,32 @@ export const moveDataAside = (
   const files = getBackupFiles(destination)
   const owner = statSync(existsSync(ledgerFile) ? ledgerFile : dataDir)
   createPrivateDirectory(destination)
-  copySigningKey(audit.signingKeyFile, files.key)
-  moveAll([
+  const moves = [
     ...suffixes.map((suffix) => ({ from: ledgerFile + suffix, to: files.ledger + suffix })),
     ...derived.map((name) => ({ from: join(dataDir, name), to: join(destination, name) })),
-  ])
+  ]
+  const copiedPaths = moves.map(({ from }) => from).filter((path) => statSync(path).dev !== statSync(destination).dev)
+  try {
+    assertSpaceForCopy(destination, measurePaths(copiedPaths), dataDir, ledgerFile)
+  } catch (error) {
+    rmSync(join(destination, '.gitignore'))
+    throw new UserError(`The existing data cannot be moved. ${(error as Error).message} Use --move-to to name another directory.`, {
+      cause: error,
+    })
+  }
+  copySigningKey(audit.signingKeyFile, files.key)
+  moveAll(moves)
   syncDirectory(destination)
   transferDirectoryOwnership(destination, owner)
   return destination
 }
+
+/** Returns the total size of files and directories, in bytes. */
+const measurePaths = (paths: readonly string[]): number =>
+  paths.reduce((total, path) => {
+    const stats = statSync(path)
+    return total + (stats.isDirectory() ? measurePaths(readdirSync(path).map((name) => join(path, name))) : stats.size)
+  }, 0)
 
 /**
  * Moves files and directories, and puts them back if any move fails. When moving to another file system, the originals are deleted only

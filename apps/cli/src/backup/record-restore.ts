@@ -10,7 +10,7 @@ import {
 } from '#audit'
 import { createApiClientEventMetadata, merkleTreeStreams } from '#ledger'
 import type { Settings } from '#platform/settings'
-import { openSqliteEventStore } from '#store/sqlite'
+import type { EventStore } from '#store'
 import { printError } from '../run-command.js'
 import type { ReplacedLedger } from './replaced-ledger.js'
 
@@ -20,26 +20,21 @@ import type { ReplacedLedger } from './replaced-ledger.js'
  */
 export const recordRestore = async (
   settings: Settings,
-  ledgerFile: string,
+  store: EventStore,
   replaced: ReplacedLedger | undefined,
   reason: string,
 ): Promise<RestoreRecord> => {
-  const store = await openSqliteEventStore({ path: ledgerFile })
-  try {
-    const sink = await readSink(settings, (await readRestores(store)).at(-1)?.number ?? 0)
-    const replacedCheckpoint = replaced?.lastCheckpoint
-    const isSameLedger = replacedCheckpoint && parseUnverifiedCheckpoint(replacedCheckpoint.note)?.origin === settings.ledgerOrigin
-    const checkpoints = { 'the sink': sink?.checkpoint, 'the replaced ledger': isSameLedger ? replacedCheckpoint : undefined }
-    const log = await inspectAuditLog(store, merkleTreeStreams, checkpoints)
+  const sink = await readSink(settings, (await readRestores(store)).at(-1)?.number ?? 0)
+  const replacedCheckpoint = replaced?.lastCheckpoint
+  const isSameLedger = replacedCheckpoint && parseUnverifiedCheckpoint(replacedCheckpoint.note)?.origin === settings.ledgerOrigin
+  const checkpoints = { 'the sink': sink?.checkpoint, 'the replaced ledger': isSameLedger ? replacedCheckpoint : undefined }
+  const log = await inspectAuditLog(store, merkleTreeStreams, checkpoints)
 
-    const requestedBy = { kind: 'apiKey', id: 'room-ledger restore' }
-    const metadata = { ...createApiClientEventMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
-    const lastNumberElsewhere = Math.max(sink?.lastRestoreNumber ?? 0, replaced?.lastRestoreNumber ?? 0)
-    // No other process has this copy open, so the append cannot conflict.
-    return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason, requestedBy, metadata }))!
-  } finally {
-    await store.close()
-  }
+  const requestedBy = { kind: 'apiKey', id: 'room-ledger restore' }
+  const metadata = { ...createApiClientEventMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
+  const lastNumberElsewhere = Math.max(sink?.lastRestoreNumber ?? 0, replaced?.lastRestoreNumber ?? 0)
+  // No other process has this copy open, so the append cannot conflict.
+  return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason, requestedBy, metadata }))!
 }
 
 /**

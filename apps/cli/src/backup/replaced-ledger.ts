@@ -1,53 +1,38 @@
 import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
-import { erasuresStream, readLegalHolds, type LegalHold } from '#ledger'
-import type { EventLog, RecordedEvent } from '#store'
-import { isSqliteEventStore } from '#store/sqlite'
-import { formatCount, toSingleLine } from '../run-command.js'
-import { readLedgerFile } from '../stores.js'
-import { readSubscribers, type Subscribers } from './subscribers.js'
+import { readLedgerIdentity } from '#ledger'
+import { openLedgerFile } from '#ledger/open'
+import { findVendorAppMismatch, type Settings } from '#platform/settings'
+import type { EventLog } from '#store'
+import { isSqliteEventStore, readLastPositionFile } from '#store/sqlite'
 
-/** Information from the existing ledger, which is read before a restore replaces that ledger with a backup. */
-export interface ReplacedLedger {
-  readonly subscribers: Subscribers
+/** The ledger that a restore is about to replace. Any read from it may fail, because damage is a common reason to restore. */
+export interface ReplacedLedger extends AsyncDisposable {
+  readonly log: EventLog
+  /** False if the file lacks events that were acknowledged, as after the loss of its write-ahead log. */
+  readonly isComplete: boolean
   readonly lastCheckpoint: SignedCheckpoint | undefined
-  readonly legalHolds: readonly LegalHold[]
   readonly lastRestoreNumber: number
-  readonly erasures: readonly RecordedEvent[]
 }
 
-/** Returns one event for each erasure of an account. */
-export const readErasures = async (log: EventLog): Promise<readonly RecordedEvent[]> =>
-  (await Array.fromAsync(log.readStream(erasuresStream))).filter(({ type }) => type === 'ErasureRequested')
-
-/** Reads the ledger that a restore is about to replace. Returns undefined if it is missing or too damaged to read. */
-export const readReplacedLedger = async (path: string): Promise<ReplacedLedger | undefined> => {
+/** Returns undefined if the ledger is missing, is too damaged to open, or belongs to another application. */
+export const openReplacedLedger = async (path: string, settings: Settings): Promise<ReplacedLedger | undefined> => {
   if (!isSqliteEventStore(path)) {
     return undefined
   }
-  return readLedgerFile(path, async (log) => ({
-    subscribers: await readSubscribers(log),
-    lastCheckpoint: await readLastCheckpoint(log),
-    legalHolds: await readLegalHolds(log),
-    lastRestoreNumber: (await readRestores(log)).at(-1)?.number ?? 0,
-    erasures: await readErasures(log),
-  })).catch(() => undefined)
-}
-
-/**
- * Lists the erasures that were made after the backup and must be repeated. The ledger does not record which accounts were erased, so the
- * operator has to look them up elsewhere.
- */
-export const describeLostErasures = (replaced: ReplacedLedger | undefined, erasuresInBackup: readonly RecordedEvent[]): string => {
-  if (!replaced) {
-    return 'There is no readable ledger to compare the backup with. Use your own records to repeat any erasure made after the backup.'
+  await using cleanup = new AsyncDisposableStack()
+  try {
+    const log = cleanup.adopt(openLedgerFile(path), (opened) => opened.close())
+    const identity = await readLedgerIdentity(log)
+    if (identity && findVendorAppMismatch(identity, settings)) {
+      return undefined
+    }
+    const [head, lastAcknowledged] = [await log.head(), readLastPositionFile(path)]
+    const lastCheckpoint = await readLastCheckpoint(log).catch(() => undefined)
+    const lastRestoreNumber = (await readRestores(log).catch(() => [])).at(-1)?.number ?? 0
+    const isComplete = typeof lastAcknowledged === 'string' || head >= lastAcknowledged.position
+    cleanup.move()
+    return { log, isComplete, lastCheckpoint, lastRestoreNumber, [Symbol.asyncDispose]: () => log.close() }
+  } catch {
+    return undefined
   }
-  const idsInBackup = new Set(erasuresInBackup.map(({ data }) => data['erasureId']))
-  const lost = replaced.erasures.filter(({ data }) => !idsInBackup.has(data['erasureId']))
-  if (lost.length === 0) {
-    return 'The backup contains every erasure that was recorded in the replaced ledger.'
-  }
-  const lines = lost.map(({ data, metadata }) =>
-    toSingleLine([data['erasureId'], data['requestedAt'] ?? metadata['recordedAt'], data['reason'] ?? ''].map(String).join(' ')),
-  )
-  return `The backup lacks ${formatCount(lost.length, 'erasure')}. Erase those accounts again with room-ledger erase or POST /v1/erasures:\n  ${lines.join('\n  ')}`
 }

@@ -1,20 +1,18 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { maxRestoreReasonBytes, readRegisteredSigningKeys, type NoteVerifier, type RestoreRecord } from '#audit'
-import { readLedgerIdentity, readLegalHolds } from '#ledger'
+import { readLedgerIdentity } from '#ledger'
 import { checkDirectoryWritable, findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
 import { createVerifiedCopy, getStagedRestorePath, removeStagedRestore, syncDirectory } from '#store/sqlite'
-import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
+import { assertFreeSpace, isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { formatCount, print, UserError } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
 import { getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
+import { measureLedgerFile } from './copy-space.js'
 import { chooseOldDataDestination, moveDataAside } from './move-aside.js'
-import { recordRestore } from './record-restore.js'
-import { describeLostHolds } from './lost-holds.js'
-import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
+import { prepareRestoredLedger } from './prepare-restored-ledger.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
-import { describeRestoredSubscribers, readSubscribers } from './subscribers.js'
 
 interface RestoreOptions {
   readonly reason?: string
@@ -45,24 +43,15 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const stagedFile = getStagedRestorePath(ledgerFile)
   using _cleanup = { [Symbol.dispose]: () => removeStagedRestore(ledgerFile) }
   removeStagedRestore(ledgerFile)
-  const eventCount = await createVerifiedCopy(backup.ledger, stagedFile).catch((error: Error) => {
-    throw new UserError(`Nothing was restored, because ${backup.ledger} could not be copied and verified: ${error.message}`, {
-      cause: error,
-    })
-  })
+  const eventCount = await stageBackup(backup.ledger, stagedFile)
   const ledgerKey = await readLedgerFile(stagedFile, (log) => checkIdentity(log, settings))
   const isKeyReplaced = needsKeyFromBackup(settings.audit.signingKeyFile, backup.key, ledgerKey)
-  const replaced = await readReplacedLedger(ledgerFile)
-  const lostHolds = describeLostHolds(replaced?.legalHolds, await readLedgerFile(stagedFile, readLegalHolds))
-  const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
-  const subscriberChanges = describeRestoredSubscribers(await readLedgerFile(stagedFile, readSubscribers), replaced?.subscribers)
-  const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
+  const { description, restore } = await prepareRestoredLedger(settings, { stagedFile, ledgerFile }, reason).catch((error: Error) => {
+    throw new UserError(`Nothing was restored: ${error.message}`, { cause: error })
+  })
 
-  // Print these lists before the old ledger is moved. If a later step is interrupted, a second run has no ledger to compare the backup with.
-  // Legal holds come first, because the operator must place them again before repeating an erasure that could remove their data.
-  print(lostHolds)
-  print(`${lostErasures}\n`)
-  print(subscriberChanges)
+  // Print this before the old ledger is moved. If a later step is interrupted, a second run has no ledger to compare the backup with.
+  print(`${description}\n`)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseOldDataDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(
@@ -76,9 +65,6 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
     copySigningKey(backup.key, settings.audit.signingKeyFile)
   }
   print(`Restored ${formatCount(eventCount, 'event')} to ${ledgerFile}\n${describeNextStep(settings, restore)}\n`)
-  if (lostHolds !== '') {
-    print('Before you start the service, read the note on legal holds above.\n')
-  }
 }
 
 const assertValidReason = (reason: string | undefined): void => {
@@ -102,6 +88,18 @@ const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger
     }
   }
   return existsSync(ledgerPath) ? realpathSync(ledgerPath) : join(realpathSync(dirname(ledgerPath)), basename(ledgerPath))
+}
+
+/** @returns the number of events in the backup */
+const stageBackup = async (backupFile: string, stagedFile: string): Promise<number> => {
+  try {
+    assertFreeSpace(dirname(stagedFile), measureLedgerFile(backupFile))
+    return await createVerifiedCopy(backupFile, stagedFile)
+  } catch (error) {
+    throw new UserError(`Nothing was restored, because ${backupFile} could not be copied and verified: ${(error as Error).message}`, {
+      cause: error,
+    })
+  }
 }
 
 const lockLedger = (ledgerFile: string): Disposable => {

@@ -7,7 +7,7 @@ import {
   RevisionGapFinder,
   type MissingEvents,
 } from '#audit'
-import { merkleTreeStreams } from '#ledger'
+import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
 import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, ProgressRunner } from '../progress.js'
@@ -107,12 +107,19 @@ const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, 
  */
 const assertGapsAcknowledged = async (source: EventStore, gaps: MissingEvents): Promise<void> => {
   const restore = (await readRestores(source)).at(-1)
-  if (hasUnacknowledgedGaps(gaps, restore)) {
+  if (!hasUnacknowledgedGaps(gaps, restore)) {
+    return
+  }
+  // An unfinished rewrite is copied with its journal entry, unless it has moved half a room, which only SQLite can continue.
+  if ((await listUnfinishedRewrites(source)).length > 0) {
     throw new UserError(
-      `Nothing was written, because events are missing from the source: ${describeMissingRanges(listUnacknowledgedRanges(gaps, restore))}. ` +
-        'Start the service with the source store, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
+      'Nothing was written, because the source has an unfinished erasure or retention batch. Start the service with the source store, wait until it is ready, and run this command again.',
     )
   }
+  throw new UserError(
+    `Nothing was written, because events are missing from the source: ${describeMissingRanges(listUnacknowledgedRanges(gaps, restore))}. ` +
+      'Start the service with the source store, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
+  )
 }
 
 const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {

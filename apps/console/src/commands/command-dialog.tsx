@@ -25,7 +25,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   const { commands: texts, fields, cancel } = useUiStrings()
   const user = useSession().data?.user
   const form = useRef<HTMLFormElement>(null)
-  const [revision, setRevision] = useState(room?.revision)
+  const [seenRoom, setSeenRoom] = useState(room)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
   const { mutate, error, isPending, reset } = useSendCommands((operations) => {
@@ -34,7 +34,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   })
   const isConflict = toProblem(error).status === 412
   const acknowledgeConflict = () => {
-    setRevision(room?.revision)
+    setSeenRoom(room)
     reset()
   }
   /** Builds the commands from the form, and shows a notice if there are none. */
@@ -47,7 +47,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   const send = (read: FieldReader) => {
     const commands = buildCommands(new FormData(form.current!))
     if (commands.length > 0) {
-      mutate({ commands, revision, onBehalfOf: read('onBehalfOf') })
+      mutate({ commands, seenRoom, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (

@@ -41,9 +41,21 @@ export const formatAsCurl = ({ method, path, body }: RoomCommand): string =>
 
 interface Submission {
   readonly commands: readonly RoomCommand[]
-  /** The room revision that the user last saw. */
-  readonly revision?: number | undefined
+  /** The room as the user last saw it. */
+  readonly seenRoom?: Schemas['Room'] | undefined
   readonly onBehalfOf?: string | undefined
+}
+
+/** Returns the `ETag` of the room that the user saw, or a tag that matches nothing if the room has changed since. */
+const fetchEtag = async ({ roomId, revision, vendorHeardAt }: Schemas['Room']): Promise<string> => {
+  const response = await fetchFromService(withBasePath(roomPath(roomId)), {})
+  const room = (await response.json()) as Schemas['Room']
+  if (!response.ok) {
+    throw room as unknown as Problem
+  }
+  const isUnchanged = room.revision === revision && room.vendorHeardAt === vendorHeardAt
+  // A proxy may remove the header. In the room's first generation, the revision serves as well.
+  return isUnchanged ? (response.headers.get('ETag') ?? `"${revision}"`) : '"changed"'
 }
 
 /**
@@ -54,12 +66,12 @@ interface Submission {
  */
 const sendCommand = async (
   { method, path, body }: RoomCommand,
-  { revision, onBehalfOf }: Submission,
+  { seenRoom, onBehalfOf }: Submission,
   idempotencyKey: string,
 ): Promise<Operation> => {
   const headers = {
     'Idempotency-Key': idempotencyKey,
-    ...(revision !== undefined && { 'If-Match': `"${revision}"` }),
+    ...(seenRoom && { 'If-Match': await fetchEtag(seenRoom) }),
     ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }),
     ...(body && { 'Content-Type': 'application/json' }),
   }

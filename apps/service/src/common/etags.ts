@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import type { SerializedJson } from '#formats'
+import type { RoomVersion } from '#ledger'
 import type { CompletenessMarks } from './completeness.js'
 import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
@@ -9,13 +10,17 @@ import type { PresentedRoom } from './room.presenter.js'
  * `If-Match` to fail. Pending operations, statistics returned by a command, and erasures also change the response body. The tag therefore
  * includes a hash of them, so that a client with stale data never gets a 304 response.
  */
-export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
+export const roomEtag = (
+  { revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom,
+  generation?: string,
+): string => {
+  const version = generation === undefined ? revision : `${revision}.g${generation}`
   const commandStatistics = statisticsSource === 'command' ? statistics : null
   if (pendingOperations.length === 0 && !commandStatistics && erasures === undefined) {
-    return `"${revision}"`
+    return `"${version}"`
   }
   const suffix = hash('sha256', JSON.stringify([pendingOperations, commandStatistics, erasures])).slice(0, 8)
-  return `"${revision}.p${suffix}"`
+  return `"${version}.p${suffix}"`
 }
 
 /** Gives a room's `ETag` another suffix while the response reports an inbox backlog. `If-Match` ignores the suffix. */
@@ -34,8 +39,8 @@ export const listEtag = (page: SerializedJson<unknown>, marks: CompletenessMarks
   return `"list.${digest.slice(0, 24)}"`
 }
 
-/** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room ETag. */
-export const parseRoomEtag = (tag: string): number | undefined => {
-  const digits = /^(\d{1,15})(\.p[\da-f]+)?$/.exec(tag)?.[1]
-  return digits === undefined ? undefined : Number(digits)
+/** Returns the version in an unquoted entity tag, or undefined if the tag is not a room ETag. */
+export const parseRoomEtag = (tag: string): RoomVersion | undefined => {
+  const [, digits, generation] = /^(\d{1,15})(?:\.g([\da-f]+))?(?:\.p[\da-f]+)?$/.exec(tag) ?? []
+  return digits === undefined ? undefined : { revision: Number(digits), generation }
 }

@@ -1,26 +1,55 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { ConsumerStore, Feed, ConsumerProgressResult, FeedLocation } from '#feed'
+import type { ConsumerRegistration, ConsumerStore, Feed, ConsumerProgressResult, FeedLocation } from '#feed'
+import { isRefusal, readLastRestoreMark } from '#ledger'
+import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
-import { SubscriberRegistry } from './subscriber-registry.js'
+import { EVENT_STORE } from '../infrastructure/tokens.js'
+import { presentConsumer, type PresentedConsumer } from './present-consumer.js'
+import { getRestoreNotice, type RestoreNotice } from './restore-notice.js'
+import { SubscriberRegistry, type ConsumerWithLag } from './subscriber-registry.js'
 import { FEED, FEED_CONSUMERS } from './tokens.js'
 
-export type ConsumerPosition = Readonly<Record<'name' | 'position' | 'delivered', string>>
+export interface ConsumerPosition extends RestoreNotice {
+  readonly name: string
+  readonly position: string
+  readonly delivered: string
+}
 
 /** Manages named consumers. These are clients that pull events from the feed and let the service store their position. */
 @Injectable()
 export class ConsumerService extends SubscriberRegistry {
-  constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: ConsumerStore) {
+  constructor(
+    @Inject(FEED) feed: Feed,
+    @Inject(FEED_CONSUMERS) consumers: ConsumerStore,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+  ) {
     super('consumer', feed, consumers)
   }
 
-  /** Marks all events up to and including `upTo` as processed. */
-  async acknowledge(name: string, upTo: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
-    return toPosition(name, await this.consumers.acknowledge(name, upTo))
+  async present(consumers: readonly ConsumerWithLag[]): Promise<readonly PresentedConsumer[]> {
+    const mark = await readLastRestoreMark(this.store)
+    return consumers.map((consumer) => ({ ...presentConsumer(consumer), ...getRestoreNotice(mark, consumer.registration) }))
   }
 
-  /** Moves the consumer forward or backward. */
-  async seek(name: string, to: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
-    return toPosition(name, await this.consumers.seek(name, to))
+  async readRestoreNotice(registration: ConsumerRegistration): Promise<RestoreNotice> {
+    return getRestoreNotice(await readLastRestoreMark(this.store), registration)
+  }
+
+  /** Marks all events up to and including `upTo` as processed. */
+  async acknowledge(registration: ConsumerRegistration, upTo: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
+    const position = toPosition(registration.name, await this.consumers.acknowledge(registration.name, upTo))
+    return isRefusal(position) ? position : { ...position, ...(await this.readRestoreNotice(registration)) }
+  }
+
+  /** Moves the consumer forward or backward, and ends its notice of a restore. */
+  async seek(registration: ConsumerRegistration, to: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
+    const { name } = registration
+    const position = toPosition(name, await this.consumers.seek(name, to))
+    if ((await this.readRestoreNotice(registration)).restoredAt !== undefined) {
+      // An empty change moves the registration past the restore's mark.
+      await this.consumers.updatePushSettings(name, {})
+    }
+    return position
   }
 
   /**

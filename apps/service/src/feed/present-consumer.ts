@@ -1,4 +1,5 @@
 import type { Requester } from '#room'
+import type { RestoreNotice } from './restore-notice.js'
 import type { ConsumerWithLag } from './subscriber-registry.js'
 
 export const presentConsumer = ({ registration, progress, waiting }: ConsumerWithLag) => ({
@@ -14,4 +15,4 @@ export const presentConsumer = ({ registration, progress, waiting }: ConsumerWit
   oldestWaiting: waiting?.oldest ?? null,
 })
 
-export interface PresentedConsumer extends ReturnType<typeof presentConsumer> {}
+export interface PresentedConsumer extends ReturnType<typeof presentConsumer>, RestoreNotice {}

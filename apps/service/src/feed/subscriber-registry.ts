@@ -91,7 +91,7 @@ export abstract class SubscriberRegistry {
    * @param hasConflict An additional check for an existing subscriber. Return true if its settings conflict with the new ones.
    */
   async register(
-    settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy'>,
+    settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy' | 'changedAtPosition'>,
     requester: Requester,
     hasConflict?: (existing: ConsumerRegistration) => boolean,
   ): Promise<'new' | 'same' | ApiErrorResult> {

@@ -1,12 +1,13 @@
-import { Controller, Get, HttpCode, Post, Query, Res } from '@nestjs/common'
+import { Controller, Get, HttpCode, Inject, Post, Query, Res } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import type { Page } from '#ledger'
+import type { Page, RoomLedger } from '#ledger'
 import { RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { roomEtag } from '../common/etags.js'
 import { RoomIdParam } from '../common/path-parameter.js'
+import { ROOM_LEDGER } from '../infrastructure/tokens.js'
 import { ReconcileRoomCommand, type ReconciledRoom } from './commands/reconcile-room.handler.js'
 import { ListVendorRoomsDto } from './dto/list-vendor-rooms.dto.js'
 import { ListVendorRoomsQuery, type PresentedVendorRoom } from './queries/list-vendor-rooms.handler.js'
@@ -18,6 +19,7 @@ export class ReconciliationController {
   constructor(
     private readonly commandBus: CommandBus,
     private readonly queryBus: QueryBus,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
   ) {}
 
   @Get('vendor/rooms')
@@ -35,7 +37,8 @@ export class ReconciliationController {
   })
   async reconcileRoom(@RoomIdParam() roomId: string, @Res({ passthrough: true }) reply: FastifyReply): Promise<ReconciledRoom> {
     const room = unwrapOrThrow(await this.commandBus.execute(new ReconcileRoomCommand(roomId)))
-    void reply.header('ETag', roomEtag(room)).header('Ledger-Position', room.position)
+    const generation = await this.ledger.readGeneration(roomId, room.revision)
+    void reply.header('ETag', roomEtag(room, generation)).header('Ledger-Position', room.position)
     return room
   }
 }

@@ -1,4 +1,5 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common'
+import type { RoomVersion } from '#ledger'
 import { invalidFieldProblem, parseEntityTags, parsePreferHeader, type AuthenticatedRequest, type Problem } from '#platform'
 import type { Requester } from '#room'
 import { parseRoomEtag } from '../common/etags.js'
@@ -7,8 +8,8 @@ import { parseRoomEtag } from '../common/etags.js'
 export interface CommandContext {
   readonly requestedBy: Requester
   readonly idempotencyKey: string | undefined
-  /** The room revisions listed in the `If-Match` header. */
-  readonly ifMatch: readonly (number | '*')[] | undefined
+  /** The room versions listed in the `If-Match` header. */
+  readonly ifMatch: readonly (RoomVersion | '*')[] | undefined
   /** How long the response may wait for the callback that confirms the operation. */
   readonly waitMs: number
 }
@@ -44,7 +45,7 @@ export const getPreferenceAppliedHeader = (headers: RequestHeaders, status: numb
   return applied.length > 0 ? applied.join(', ') : undefined
 }
 
-const parseIfMatch = (header: string): readonly (number | '*')[] => {
+const parseIfMatch = (header: string): readonly (RoomVersion | '*')[] => {
   const tags = parseEntityTags(header)
   if (tags === undefined) {
     throw invalidHeader('If-Match', 'must be * or entity tags in double quotes')
@@ -52,8 +53,8 @@ const parseIfMatch = (header: string): readonly (number | '*')[] => {
   if (tags === '*') {
     return [tags]
   }
-  // An unrecognized ETag becomes -1, which matches no revision. Weak ETags are accepted, because proxies may mark ours as weak.
-  return tags.map((tag) => parseRoomEtag(tag) ?? -1)
+  // An unrecognized ETag matches nothing. Weak ETags are accepted, because proxies may mark ours as weak.
+  return tags.flatMap((tag) => parseRoomEtag(tag) ?? [])
 }
 
 /** Node joins repeated `Prefer` headers into one string. */

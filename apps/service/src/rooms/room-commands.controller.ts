@@ -23,7 +23,7 @@ import { presentOperation, rejectedOperationProblem, type PresentedOperation } f
   name: 'Idempotency-Key',
   required: false,
   description:
-    'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again.',
+    'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again.',
 })
 @ApiHeader({
   name: 'If-Match',

@@ -1,12 +1,13 @@
-import { Controller, Get, Headers, Query, Res } from '@nestjs/common'
+import { Controller, Get, Headers, Inject, Query, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { SerializedJson } from '#formats'
-import type { OwnersPage } from '#ledger'
+import type { OwnersPage, RoomLedger } from '#ledger'
 import { matchesIfNoneMatch, RequireScopes, RouteFlags } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
+import { ROOM_LEDGER } from '../infrastructure/tokens.js'
 import { GetRoomHistoryDto } from './dto/get-room-history.dto.js'
 import { GetRoomDto } from './dto/get-room.dto.js'
 import { ListOperationsDto } from './dto/list-operations.dto.js'
@@ -24,7 +25,10 @@ import { serializeRoom, type PresentedRoom } from '../common/room.presenter.js'
 @RequireScopes('rooms:read')
 @Controller('v1/rooms')
 export class RoomQueriesController {
-  constructor(private readonly queryBus: QueryBus) {}
+  constructor(
+    private readonly queryBus: QueryBus,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+  ) {}
 
   @Get()
   @RouteFlags({ repeatable: ['roomId', 'owner'] })
@@ -57,7 +61,9 @@ export class RoomQueriesController {
     if (options.at !== undefined || options.knownAt !== undefined) {
       return serializeRoom(room)
     }
-    return respondIfModified(reply, ifNoneMatch, markRoomEtag(roomEtag(room), reply.request.getCompletenessMarks?.()), serializeRoom(room))
+    const generation = await this.ledger.readGeneration(roomId, room.revision)
+    const etag = markRoomEtag(roomEtag(room, generation), reply.request.getCompletenessMarks?.())
+    return respondIfModified(reply, ifNoneMatch, etag, serializeRoom(room))
   }
 
   @Get(':roomId/history')

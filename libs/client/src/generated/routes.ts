@@ -37,8 +37,8 @@ export const routes = {
   getConsumer: { method: 'get', path: '/v1/consumers/{name}', field: 'oldestWaiting' },
   deleteConsumer: { method: 'delete', path: '/v1/consumers/{name}', mediaTypes: [] },
   readConsumerEvents: { method: 'get', path: '/v1/consumers/{name}/events', field: 'events' },
-  acknowledgeEvents: { method: 'post', path: '/v1/consumers/{name}/ack', body: { except: [] }, field: 'position' },
-  seekConsumer: { method: 'post', path: '/v1/consumers/{name}/seek', body: { except: [] }, field: 'position' },
+  acknowledgeEvents: { method: 'post', path: '/v1/consumers/{name}/ack', body: { except: [] }, field: 'name' },
+  seekConsumer: { method: 'post', path: '/v1/consumers/{name}/seek', body: { except: [] }, field: 'name' },
   getFeedDescription: { method: 'get', path: '/asyncapi.yaml', mediaTypes: ['application/yaml'] },
   listSchemas: { method: 'get', path: '/schemas', field: 'items' },
   getSchema: { method: 'get', path: '/schemas/{type}/{version}', mediaTypes: ['application/schema+json'] },
@@ -130,6 +130,7 @@ export type ProblemType =
   | '/problems/not-found'
   | '/problems/not-ready'
   | '/problems/nothing-to-acknowledge'
+  | '/problems/operation-removed'
   | '/problems/overloaded'
   | '/problems/payload-too-large'
   | '/problems/precondition-failed'

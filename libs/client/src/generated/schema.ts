@@ -3336,6 +3336,11 @@ export interface components {
       position: string
       delivered: string
       lag: number | null
+      /**
+       * Format: date-time
+       * @description When the ledger was last restored from a backup. Events that you received before then may be lost, so reload your data. Omitted if there was no restore, or if the named consumer was created or moved with `seek` afterward.
+       */
+      restoredAt?: string
     }
     /** @description The attributes of a room. Attributes that were not reported are omitted. A string attribute is `null` only if its value was erased. */
     RoomInfo: {
@@ -3582,19 +3587,24 @@ export interface components {
       cursor: string
       /**
        * Format: date-time
+       * @description When the ledger was last restored from a backup. Events that you received before then may be lost, so reload your data. Omitted if there was no restore, or if the named consumer was created or moved with `seek` afterward.
+       */
+      restoredAt?: string
+      /**
+       * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
     }
-    AcknowledgeEventsAnswer: {
-      position: string
+    ConsumerPosition: {
       name: string
-      delivered: string
-    }
-    SeekConsumerAnswer: {
       position: string
-      name: string
       delivered: string
+      /**
+       * Format: date-time
+       * @description When the ledger was last restored from a backup. Events that you received before then may be lost, so reload your data. Omitted if there was no restore, or if the named consumer was created or moved with `seek` afterward.
+       */
+      restoredAt?: string
     }
     SchemasItem: {
       id: string
@@ -4343,8 +4353,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied */
-    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested': {
+    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied; Operation removed */
+    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed': {
       headers: {
         [name: string]: unknown
       }
@@ -4925,7 +4935,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5048,7 +5058,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
@@ -5161,7 +5171,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5257,7 +5267,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
       412: components['responses']['precondition-failed']
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
@@ -5274,7 +5284,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5393,7 +5403,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
@@ -5412,7 +5422,7 @@ export interface operations {
         Prefer?: string
         /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. However, if the retention policy has removed the original operation, the request runs again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5522,7 +5532,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
@@ -7541,12 +7551,12 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "name": "warehouse",
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
-          'application/json': components['schemas']['AcknowledgeEventsAnswer']
+          'application/json': components['schemas']['ConsumerPosition']
         }
       }
       400: components['responses']['invalid-request']
@@ -7596,12 +7606,12 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "name": "warehouse",
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
-          'application/json': components['schemas']['SeekConsumerAnswer']
+          'application/json': components['schemas']['ConsumerPosition']
         }
       }
       400: components['responses']['invalid-request']

@@ -19,6 +19,8 @@ export interface ConsumerRegistration {
   /** The event types to receive, without the `room-ledger.` prefix, sorted and deduplicated. Undefined means all types. */
   readonly types: readonly string[] | undefined
   readonly createdAt: string
+  /** The log position of the consumer's latest event in the registry. */
+  readonly changedAtPosition: bigint
   /** The credential that registered the consumer. */
   readonly createdBy: Json
   /** The destination for pushed events. Undefined for pull-based consumers. */
@@ -29,19 +31,30 @@ export interface ConsumerRegistration {
 
 export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
-/** A request to register a consumer. `id` and `createdAt` are assigned when the registration is stored. */
-export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
+/** A request to register a consumer. The omitted fields are assigned when the registration is stored. */
+export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt' | 'changedAtPosition'>
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
-  for (const { id, type, data, metadata } of events) {
+  for (const { id, type, data, metadata, position: changedAtPosition } of events) {
     const { name, from, cursor, types, target, push, by = null } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered') {
-      next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })
+      next.set(name, {
+        id,
+        name,
+        from,
+        cursor,
+        types,
+        target,
+        push,
+        createdAt: String(metadata['recordedAt']),
+        createdBy: by,
+        changedAtPosition,
+      })
     }
     const existing = next.get(name)
     if (type === 'ConsumerChanged' && existing) {
-      next.set(name, { ...existing, push: { ...existing.push, ...push } })
+      next.set(name, { ...existing, push: { ...existing.push, ...push }, changedAtPosition })
     }
     if (type === 'ConsumerRemoved') {
       next.delete(name)

@@ -7,6 +7,7 @@ import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/ve
 import { emptiedEventType, fieldChecks, findMetadataDefect, perRoomStreamPrefixes } from '#room'
 import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
 import { gapShape, heartbeatShape, runShape } from '../coverage/instance-file.js'
+import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
 import {
   accessEventType,
   accessLogStream,
@@ -154,6 +155,8 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     }),
     'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
     [signOutStreamPrefix]: unaudited({ SessionEnded: {} }),
+    [restoreMarksStream]: unaudited({ LedgerRestored: {} }),
+    [roomMovesStream]: unaudited({ FirstRoomMoved: {} }),
     feedConsumers: consumerRegistry,
     forwards: consumerRegistry,
     webhooks: webhookRegistry,

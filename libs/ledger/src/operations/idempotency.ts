@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { createNonRoomEvent, appendPastForeignEvents, readFirstOwnEvent, type EventStore } from '#store'
+import { createNonRoomEvent, appendPastForeignEvents, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { OperationCommand, Operation, Requester } from '#room'
 import { deriveId } from '../envelope.js'
 
@@ -17,16 +17,11 @@ export const erasedRequestHash = 'erased'
 export const getIdempotencyStreamName = (operationId: string): string => `idempotency-${operationId}`
 
 /**
- * Finds the record of an operation's idempotency key, if there is one. `roomId` is set only after an account erasure, which may have
+ * Finds the record of an operation's idempotency key, if there is one. `data.roomId` is set only after an account erasure, which may have
  * changed the room's ID.
  */
-export const findIdempotencyKeyClaim = async (
-  store: EventStore,
-  operationId: string,
-): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
-  const claim = await readFirstOwnEvent(store, getIdempotencyStreamName(operationId))
-  return claim?.data
-}
+export const findIdempotencyKeyClaim = (store: EventStore, operationId: string): Promise<RecordedEvent | undefined> =>
+  readFirstOwnEvent(store, getIdempotencyStreamName(operationId))
 
 /**
  * Reserves an idempotency key for one command, permanently and across all instances. The credential and the key determine the operation ID.
@@ -44,11 +39,16 @@ export const claimIdempotencyKey = async (
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
   // The event ID includes the request hash. An identical request therefore counts as a retry, while a different body or `On-Behalf-Of`
   // value causes a conflict.
-  const claim = createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
+  const claim = createNonRoomEvent(
+    'IdempotencyKeyClaimed',
+    { operationId, sha256, version: 2 },
+    now(),
+    deriveId('claim', operationId, sha256),
+  )
   if (recorded === undefined && (await appendPastForeignEvents(store, getIdempotencyStreamName(operationId), [claim], -1)).ok) {
     return true
   }
-  const claimedHash = (await findIdempotencyKeyClaim(store, operationId))?.sha256
+  const claimedHash = (await findIdempotencyKeyClaim(store, operationId))?.data['sha256']
   // An earlier release (9db1f1e) did not include `On-Behalf-Of` in the hash, so compare that header with the stored operation instead.
   if (recorded !== undefined && claimedHash === hashOf(command)) {
     return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)

@@ -4,9 +4,11 @@ import type { CallPermit, WriteCommand } from '#live-engine'
 import { type OperationCommand, decideRequest, isOperationOpen, type Operation, type OperationKind } from '#room'
 import { type EventStore, StoreUnavailableError } from '#store'
 import { deriveId } from '../envelope.js'
+import type { RoomVersion } from '../reading/room-generations.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { claimIdempotencyKey, findIdempotencyKeyClaim, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
+import { mayOperationBeRemoved } from './removed-operation.js'
 
 /** Limits each room's command queue, so that commands do not wait for minutes when the vendor API hangs. */
 const maxCommandsPerRoom = 100
@@ -39,7 +41,9 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxComman
   }
 }
 
-export interface OperationRequest extends Omit<OperationCommand, 'operationId' | 'requestId'> {
+export interface OperationRequest extends Omit<OperationCommand, 'operationId' | 'requestId' | 'ifMatch'> {
+  /** The room must have one of these versions. `*` matches any known room. */
+  readonly ifMatch?: readonly (RoomVersion | '*')[] | undefined
   readonly callVendor: VendorCall
   readonly idempotencyKey?: string
   /** How long to wait for the operation to complete before responding, in milliseconds. */
@@ -71,20 +75,30 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
   // The vendor does not guarantee ordering, so send only one request per room at a time.
   const enqueue = createCommandQueue(deps.roomMutex)
 
+  /** Drops the versions that are not current. `decideRequest` checks the revision again when it appends. */
+  const selectCurrentRevisions = async (roomId: string, versions: readonly (RoomVersion | '*')[]): Promise<readonly (number | '*')[]> => {
+    const { factRevision } = await ledger.loadCurrent(roomId)
+    const generation = factRevision < 0 ? undefined : await ledger.readGeneration(roomId, factRevision)
+    return versions
+      .filter((version) => version === '*' || (version.revision === factRevision && version.generation === generation))
+      .map((version) => (version === '*' ? version : version.revision))
+  }
+
   const recordAndCall = async (
     command: OperationCommand,
-    { idempotencyKey, callVendor }: OperationRequest,
+    { idempotencyKey, ifMatch, callVendor }: OperationRequest,
     permit: CallPermit,
   ): Promise<Operation | Refusal> => {
     if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) {
       return { refused: 'idempotency-key-reused' }
     }
+    const revisions = ifMatch && (await selectCurrentRevisions(command.roomId, ifMatch))
     const {
       result: decision,
       appended,
       state,
     } = await ledger.record(command.roomId, (current) => {
-      const result = decideRequest(current, command)
+      const result = decideRequest(current, { ...command, ifMatch: revisions })
       return { events: result.ok ? result.events : [], result }
     })
     if (!decision.ok) {
@@ -107,9 +121,12 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     const command = toCommand(request)
     const claim = request.idempotencyKey === undefined ? undefined : await findIdempotencyKeyClaim(store, command.operationId)
     // A retry returns the stored operation without calling the vendor, so it works even if the vendor is unreachable.
-    const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
+    const recorded = claim && (await ledger.findOperation(String(claim.data['roomId'] ?? command.roomId), command.operationId))
     if (recorded) {
       return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
+    }
+    if (claim && (await mayOperationBeRemoved(store, claim))) {
+      return { refused: (await claimIdempotencyKey(store, now, command)) ? 'operation-removed' : 'idempotency-key-reused' }
     }
     const admission = await live.admit(rateLimitedApis[request.kind])
     if (!admission.permit) {
@@ -150,7 +167,7 @@ const ignoreUnavailable = (error: unknown): undefined => {
   }
 }
 
-const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, idempotencyKey }: OperationRequest): OperationCommand => {
+const toCommand = ({ kind, roomId, parameters, reason, requestedBy, idempotencyKey }: OperationRequest): OperationCommand => {
   const operationId = idempotencyKey === undefined ? uuidV7() : deriveOperationId(requestedBy, idempotencyKey)
-  return { operationId, kind, roomId, parameters, reason, requestedBy, requestId: deriveId('request', operationId), ifMatch }
+  return { operationId, kind, roomId, parameters, reason, requestedBy, requestId: deriveId('request', operationId) }
 }

@@ -1,6 +1,7 @@
 // A pause lasts until an administrator ends it. Every function can throw StoreUnavailableError.
 import type { Requester } from '#room'
 import { createNonRoomEvent, readLastOwnEvent, withoutForeignEvents, type EventLog, type EventStore } from '#store'
+import { markRestored } from '../history-marks.js'
 import { retentionPausesStream } from '../streams.js'
 
 /** Why legal holds may have been lost. */
@@ -15,12 +16,14 @@ export const readRetentionPause = async (log: EventLog): Promise<HoldLossCause |
 }
 
 /**
- * Pauses retention on all instances, even if it is enabled only later.
+ * Pauses retention on all instances, even if it is enabled only later. Clients may have seen the lost events, so the ledger is also marked
+ * as restored.
  * @param lossId Identifies a loss that is reported repeatedly. Each loss pauses retention only once.
  */
 export const pauseRetention = async (store: EventStore, cause: HoldLossCause, now: () => string, lossId?: string): Promise<void> => {
   const knownIds = await Array.fromAsync(withoutForeignEvents(store).readStream(retentionPausesStream), ({ data }) => data['lossId'])
   if (lossId === undefined || !knownIds.includes(lossId)) {
+    await markRestored(store, now)
     await store.append(retentionPausesStream, [createNonRoomEvent('RetentionPaused', { cause, lossId: lossId ?? null }, now())], 'any')
   }
 }

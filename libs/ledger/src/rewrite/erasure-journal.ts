@@ -41,6 +41,25 @@ const toPending = (event: RecordedEvent, request: JsonObject): PendingErasure =>
   alias: `erased:${event.revision + 1}`,
 })
 
+const decrypt = async (log: EventLog, { data: { encrypted } }: RecordedEvent): Promise<JsonObject | undefined> =>
+  typeof encrypted === 'string' ? (await loadJournalCipher(log)).decrypt(encrypted) : undefined
+
+const findPending = async (log: EventLog, events: readonly RecordedEvent[]): Promise<readonly PendingErasure[]> => {
+  const pending: PendingErasure[] = []
+  for (const event of events.filter((each) => !isForeignEvent(each))) {
+    // Earlier releases stored the request unencrypted.
+    const request = (await decrypt(log, event)) ?? event.data
+    if (event.type === 'ErasureBegun' && typeof request['account'] === 'string') {
+      pending.push(toPending(event, request))
+    }
+  }
+  return pending
+}
+
+/** Returns the unfinished erasures, oldest first. @throws StoreUnavailableError */
+export const listPendingErasures = async (log: EventLog): Promise<readonly PendingErasure[]> =>
+  findPending(log, await Array.fromAsync(log.readStream(erasureJournalStream)))
+
 const readUnfinishedEntries = async (log: EventLog): Promise<readonly RecordedEvent[]> => {
   const ownLog = withoutForeignEvents(log)
   const entries = await Array.fromAsync(ownLog.readStream(erasureJournalStream))
@@ -72,9 +91,8 @@ export class ErasureJournal {
     this.#now = now
   }
 
-  /** Returns the unfinished erasures, oldest first. */
-  async listPending(): Promise<readonly PendingErasure[]> {
-    return this.#findPending(await this.#read())
+  listPending(): Promise<readonly PendingErasure[]> {
+    return listPendingErasures(this.#store)
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
@@ -85,7 +103,7 @@ export class ErasureJournal {
     let reportedRevision = -1
     for (let attempt = 0; attempt < maxBeginAttempts; attempt += 1) {
       const events = await this.#read()
-      const existing = (await this.#findPending(events)).find(({ account }) => account === request.account)
+      const existing = (await findPending(this.#store, events)).find(({ account }) => account === request.account)
       if (existing) {
         return existing
       }
@@ -133,7 +151,7 @@ export class ErasureJournal {
     return Array.fromAsync(pending, async (event) => ({
       type: event.type as BatchType,
       ...toEntry(event),
-      longRoom: (await this.#decrypt(event)) as RoomExpiry | undefined,
+      longRoom: (await decrypt(this.#store, event)) as RoomExpiry | undefined,
     }))
   }
 
@@ -163,22 +181,6 @@ export class ErasureJournal {
       throw new Error(`The append to ${stream} was rejected even though no expected revision was specified.`)
     }
     return result.position
-  }
-
-  async #decrypt({ data: { encrypted } }: RecordedEvent): Promise<JsonObject | undefined> {
-    return typeof encrypted === 'string' ? (await loadJournalCipher(this.#store)).decrypt(encrypted) : undefined
-  }
-
-  async #findPending(events: readonly RecordedEvent[]): Promise<readonly PendingErasure[]> {
-    const pending: PendingErasure[] = []
-    for (const event of events.filter((each) => !isForeignEvent(each))) {
-      // Earlier releases stored the request unencrypted.
-      const request = (await this.#decrypt(event)) ?? event.data
-      if (event.type === 'ErasureBegun' && typeof request['account'] === 'string') {
-        pending.push(toPending(event, request))
-      }
-    }
-    return pending
   }
 
   #read(): Promise<RecordedEvent[]> {

@@ -3,6 +3,7 @@ import type { Projector } from '#index/derived'
 import { getRoomIdOfStream } from '#room'
 import { StoreUnavailableError, type EventReplacement, type EventStore, type RecordedEvent } from '#store'
 import type { EnvelopeContext } from '../envelope.js'
+import { markRoomMoved } from '../history-marks.js'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { RoomHolds } from '../legal-holds/room-holds.js'
 import { expiredRoomStreamPrefix, merkleTreeStreams } from '../streams.js'
@@ -173,6 +174,9 @@ export class RewriteJob {
     }
     if (replacements.some(({ before }) => before.position > this.#lastMarker)) {
       await this.appendMarker()
+    }
+    if (replacements.some(({ before, after }) => before.stream !== after.stream)) {
+      await markRoomMoved(this.#deps.store, this.#deps.stamp.now)
     }
     // The other streams contain the service's bookkeeping, which is in no read model and needs no erasure record.
     const audited = replacements.filter(({ before }) => isAuditedStream(merkleTreeStreams, before.stream))

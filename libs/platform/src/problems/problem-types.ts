@@ -100,6 +100,11 @@ export const problemTypes = {
     'No restore to acknowledge',
     'There is no restore to acknowledge. Either no events are missing, or an administrator has already acknowledged them. See `GET /v1/audit/restores`.',
   ),
+  'operation-removed': define(
+    409,
+    'Operation removed',
+    'The `Idempotency-Key` was already used, but retention or a restore has removed its operation. The command was not sent again.',
+  ),
   'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),
   'unsupported-media-type': define(415, 'Unsupported media type', 'Send the body as JSON, with `Content-Type: application/json`.'),

@@ -5,7 +5,7 @@ export const getStagedRestorePath = (storePath: string): string => `${storePath}
 
 /** Deletes the temporary copy made by `room-ledger restore`, and its companion files. The caller must hold the store's lock. */
 export const removeStagedRestore = (storePath: string): void => {
-  for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock']) {
+  for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock', '-new']) {
     rmSync(getStagedRestorePath(storePath) + suffix, { force: true })
   }
 }

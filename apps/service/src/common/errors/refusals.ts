@@ -111,6 +111,11 @@ const problems: {
   }),
   'reason-required': () => invalidField('reason', 'is required', 'This ledger requires a reason for every command.'),
   'nothing-to-change': () => invalidField('body', 'must contain at least one field to change', 'Include at least one field to change.'),
+  'operation-removed': () => ({
+    type: 'operation-removed',
+    detail:
+      'This Idempotency-Key was already used, but retention or a restore has removed its operation. The command was not sent again. Check the room, and use a new key if you still need the command.',
+  }),
   'idempotency-key-reused': () => ({
     type: 'idempotency-key-reused',
     detail: 'This Idempotency-Key was already used for a different request, or on behalf of a different person. Use a new key.',
@@ -123,7 +128,7 @@ const problems: {
     detail:
       revision < 0
         ? 'The room was not found in the ledger.'
-        : `The room is at revision ${revision}, which does not match If-Match. Fetch the room again, then retry.`,
+        : `The room is at revision ${revision}, and its ETag does not match If-Match. Fetch the room again, then retry with its ETag.`,
     ...(revision >= 0 && { headers: { ETag: `"${revision}"` } }),
   }),
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),

@@ -34,6 +34,6 @@ export class AcknowledgeEventsHandler implements ICommandHandler<AcknowledgeEven
     if (isRefusal(place)) {
       return place
     }
-    return this.consumers.acknowledge(name, place)
+    return this.consumers.acknowledge(consumer.registration, place)
   }
 }

@@ -34,6 +34,6 @@ export class SeekConsumerHandler implements ICommandHandler<SeekConsumerCommand>
     if (isRefusal(place)) {
       return place
     }
-    return this.consumers.seek(name, place)
+    return this.consumers.seek(consumer.registration, place)
   }
 }

@@ -3,7 +3,7 @@ import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
-import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
+import type { PresentedConsumer } from '../present-consumer.js'
 
 export class GetConsumerQuery extends Query<PresentedConsumer | ApiErrorResult> {
   constructor(
@@ -23,6 +23,7 @@ export class GetConsumerHandler implements IQueryHandler<GetConsumerQuery> {
     if (isRefusal(consumer)) {
       return consumer
     }
-    return presentConsumer(await this.consumers.withLag(consumer))
+    const [presented] = await this.consumers.present([await this.consumers.withLag(consumer)])
+    return presented!
   }
 }

@@ -4,7 +4,7 @@ import type { Requester } from '#platform'
 import type { InMemoryPageDto } from '../../common/dto/short-list.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
-import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
+import type { PresentedConsumer } from '../present-consumer.js'
 
 export class ListConsumersQuery extends Query<Page<PresentedConsumer> | ApiErrorResult> {
   constructor(
@@ -25,6 +25,6 @@ export class ListConsumersHandler implements IQueryHandler<ListConsumersQuery> {
       return page
     }
     const consumers = await this.consumers.withLagForEach(page.items)
-    return { items: consumers.map(presentConsumer), nextCursor: page.nextCursor }
+    return { items: await this.consumers.present(consumers), nextCursor: page.nextCursor }
   }
 }

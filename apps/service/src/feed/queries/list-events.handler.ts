@@ -1,14 +1,17 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Feed, FeedPage } from '#feed'
-import { isRefusal } from '#ledger'
+import { isRefusal, readLastRestoreMark } from '#ledger'
+import type { EventStore } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { EVENT_STORE } from '../../infrastructure/tokens.js'
 import type { ListEventsDto } from '../dto/list-events.dto.js'
 import { resolveCursor } from '../resolve-cursor.js'
+import { getRestoreNotice, type RestoreNotice } from '../restore-notice.js'
 import { FEED } from '../tokens.js'
 
-export class ListEventsQuery extends Query<FeedPage | ApiErrorResult> {
+export class ListEventsQuery extends Query<(FeedPage & RestoreNotice) | ApiErrorResult> {
   constructor(
     readonly params: ListEventsDto,
     /** Aborts when the client disconnects, which ends the wait for events. */
@@ -20,17 +23,23 @@ export class ListEventsQuery extends Query<FeedPage | ApiErrorResult> {
 
 @QueryHandler(ListEventsQuery)
 export class ListEventsHandler implements IQueryHandler<ListEventsQuery> {
-  constructor(@Inject(FEED) private readonly feed: Feed) {}
+  constructor(
+    @Inject(FEED) private readonly feed: Feed,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+  ) {}
 
-  async execute({ params, disconnected }: ListEventsQuery): Promise<FeedPage | ApiErrorResult> {
+  async execute({ params, disconnected }: ListEventsQuery): Promise<(FeedPage & RestoreNotice) | ApiErrorResult> {
     const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0, last } = params
     const from = await resolveCursor(this.feed, last === undefined ? after : 'now', 'after')
     if (isRefusal(from)) {
       return from
     }
-    if (last !== undefined) {
-      return this.feed.readLatestPage(from, { types, roomId }, last)
-    }
-    return this.feed.readPage({ from, filter: { types, roomId }, limit, waitMs: wait * 1000, signal: disconnected })
+    const notice = getRestoreNotice(await readLastRestoreMark(this.store))
+    const filter = { types, roomId }
+    const page =
+      last === undefined
+        ? await this.feed.readPage({ from, filter, limit, waitMs: wait * 1000, signal: disconnected })
+        : await this.feed.readLatestPage(from, filter, last)
+    return { ...page, ...notice }
   }
 }

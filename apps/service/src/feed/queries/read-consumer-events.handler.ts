@@ -8,10 +8,11 @@ import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
 import type { PollDto } from '../dto/poll.dto.js'
 import { resolveCursor } from '../resolve-cursor.js'
+import type { RestoreNotice } from '../restore-notice.js'
 import { FEED } from '../tokens.js'
 
 /** Reads the events after the last one that the consumer acknowledged. */
-export class ReadConsumerEventsQuery extends Query<FeedPage | ApiErrorResult> {
+export class ReadConsumerEventsQuery extends Query<(FeedPage & RestoreNotice) | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly params: PollDto,
@@ -30,7 +31,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
     private readonly consumers: ConsumerService,
   ) {}
 
-  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<FeedPage | ApiErrorResult> {
+  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<(FeedPage & RestoreNotice) | ApiErrorResult> {
     const consumer = await this.consumers.findAccessible(name, requester)
     if (isRefusal(consumer)) {
       return consumer
@@ -42,7 +43,8 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
 
     const { limit = defaultPageSize, wait = 0 } = params
     const filter = { types: consumer.registration.types }
-    const page = await this.feed.readPage({ from, filter, limit, waitMs: wait * 1000, signal: disconnected })
+    const events = await this.feed.readPage({ from, filter, limit, waitMs: wait * 1000, signal: disconnected })
+    const page = { ...events, ...(await this.consumers.readRestoreNotice(consumer.registration)) }
     if (page.place.position <= from.position) {
       return page
     }

@@ -1,0 +1,78 @@
+import { feedStreams, readConsumerRegistry } from '#feed'
+import { getWebhookSettings, webhookStreamNames } from '#feed/deliveries'
+import type { CarryOverReport } from '#ledger/restore'
+import type { EventLog, RecordedEvent } from '#store'
+import { formatCount, toSingleLine } from '../run-command.js'
+
+const formatList = (heading: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [heading, ...items.map((item) => `  ${toSingleLine(item)}`)]
+
+const describeErasure = ({ erasureId, requestedAt, reason }: CarryOverReport['erasures'][number]): string =>
+  `erasure ${erasureId}, requested ${requestedAt}: ${reason ?? ''}`
+
+const describeDecision = ({ stream, type, data }: RecordedEvent): string | undefined => {
+  const { holdId, roomId, account, reason, name, number } = data as Partial<Record<string, string>>
+  const hold = `legal hold ${holdId} on ${roomId === undefined ? `account ${account}` : `room ${roomId}`}: ${reason ?? ''}`
+  const subscriber = `${stream === webhookStreamNames.registry ? 'webhook' : 'consumer'} ${name}`
+  const descriptions: Partial<Record<string, string>> = {
+    LegalHoldPlaced: hold,
+    LegalHoldReleased: `release of ${hold}`,
+    ConsumerRegistered: `${subscriber} was created`,
+    ConsumerChanged: `${subscriber} was changed`,
+    ConsumerRemoved: `${subscriber} was deleted`,
+    RestoreAcknowledged: `record of restore ${number}`,
+    RetentionPaused: 'retention was paused until POST /v1/retention/resume',
+    RetentionResumed: 'retention was resumed',
+  }
+  return descriptions[type]
+}
+
+const describeLimits = ({ isComplete, erasures, expiredEvents }: CarryOverReport): readonly string[] => {
+  const lines: string[] = []
+  if (!isComplete) {
+    lines.push(
+      'There is no readable ledger with all the decisions made after the backup, so retention is paused. Use your own records to repeat the missing legal holds, releases, erasures, and webhook changes in their original order. Then call POST /v1/retention/resume.',
+    )
+  } else if (erasures.length === 0) {
+    lines.push('The backup contains every erasure that was recorded in the replaced ledger.')
+  }
+  if (erasures.length > 0) {
+    lines.push('If you import the callbacks of the lost period, repeat the erasures afterward, because those callbacks count as new data.')
+  }
+  if (expiredEvents > 0) {
+    lines.push(
+      `The backup brings back ${formatCount(expiredEvents, 'expired event')}. Expired data cannot be matched to later erasures. The next retention run empties it again.`,
+    )
+  }
+  return lines
+}
+
+const listSubscribers = async (log: EventLog): Promise<readonly string[]> => {
+  const webhooks = Array.from(await readConsumerRegistry(log, webhookStreamNames.registry), ([name, webhook]) => {
+    const { url, state } = getWebhookSettings(webhook)
+    // The rest of the URL may contain a secret.
+    return `webhook ${name} (${URL.parse(url)?.origin}) ${state === 'active' ? 'delivers once the service starts' : `is ${state}`}`
+  })
+  return [...webhooks, ...(await readConsumerRegistry(log, feedStreams.registry)).keys().map((name) => `consumer ${name}`)]
+}
+
+/** Says what a restore has carried over, and what is left for the operator. */
+export const describeCarryOver = async (report: CarryOverReport, restored: EventLog): Promise<string> => {
+  const { decisions, erasures, usedKeys } = report
+  return [
+    ...formatList('Carried over the decisions that the backup lacks:', [
+      ...decisions.flatMap((decision) => describeDecision(decision) ?? []),
+      ...erasures.filter(({ isApplied }) => isApplied).map(describeErasure),
+      ...(usedKeys > 0 ? [formatCount(usedKeys, 'used idempotency key')] : []),
+    ]),
+    ...formatList(
+      'Repeat these erasures with room-ledger erase or POST /v1/erasures, because their accounts may be in the backup:',
+      erasures.filter(({ isApplied }) => !isApplied).map(describeErasure),
+    ),
+    ...formatList(
+      'These subscribers may have events that the backup lacks, and should reload their data:',
+      await listSubscribers(restored),
+    ),
+    ...describeLimits(report),
+  ].join('\n')
+}

@@ -1,0 +1,39 @@
+import type { RestoreRecord } from '#audit'
+import { createFeed } from '#feed'
+import { openStore } from '#ledger/open'
+import { carryOverDecisions } from '#ledger/restore'
+import type { Settings } from '#platform/settings'
+import { createClock, withForeignEvents } from '#store'
+import { openLocalRewrites } from '../local-rewrites.js'
+import { describeCarryOver } from './describe-carry-over.js'
+import { recordRestore } from './record-restore.js'
+import { openReplacedLedger } from './replaced-ledger.js'
+
+/** Adds the later decisions and the restore record to the staged copy of a backup. The existing ledger is only read. */
+export const prepareRestoredLedger = async (
+  settings: Settings,
+  { stagedFile, ledgerFile }: Readonly<Record<'stagedFile' | 'ledgerFile', string>>,
+  reason: string | undefined,
+): Promise<{ readonly description: string; readonly restore: RestoreRecord | undefined }> => {
+  await using replaced = await openReplacedLedger(ledgerFile, settings)
+  const { store } = await openStore({ kind: 'sqlite', path: stagedFile })
+  try {
+    const { timestamp: now } = createClock()
+    const feed = createFeed({ store })
+    const deps = {
+      store: withForeignEvents(store),
+      stamp: { sdkAppId: settings.live.sdkAppId, now },
+      loadCursorEncoder: feed.getCursorEncoder,
+      isCursorInLedger: async (cursor: string) => (await feed.locate(cursor)).ok,
+      finishRewrites: async () => {
+        using rewrites = openLocalRewrites(settings, { store, now })
+        await rewrites.erasures.resume()
+        await rewrites.erasures.waitForCompaction()
+      },
+    }
+    const description = await describeCarryOver(await carryOverDecisions(deps, replaced), store)
+    return { description, restore: reason === undefined ? undefined : await recordRestore(settings, store, replaced, reason) }
+  } finally {
+    await store.close()
+  }
+}

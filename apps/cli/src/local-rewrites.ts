@@ -1,0 +1,52 @@
+import { createFeed } from '#feed'
+import {
+  createAccountErasureService,
+  createRetentionService,
+  RewriteRunner,
+  type AccountErasureService,
+  type RetentionService,
+} from '#ledger'
+import type { Settings } from '#platform/settings'
+import { withForeignEvents } from '#store'
+import type { LocalLedger } from './local-receiver.js'
+import { logger } from './logger.js'
+
+/** Disposing it stops all retries. A failed job resumes the next time a command is run or the service starts. */
+interface LocalRewrites extends Disposable {
+  readonly erasures: AccountErasureService
+  /** It only finishes interrupted batches. */
+  readonly retention: RetentionService
+}
+
+/**
+ * Creates the services that rewrite events, for a command that runs without the service.
+ * @param removeReadModels Called when the read models have become outdated.
+ */
+export const openLocalRewrites = (
+  { live: { sdkAppId, adminAccount, recordOnAir } }: Settings,
+  { store, now }: Pick<LocalLedger, 'store' | 'now'>,
+  removeReadModels: () => Promise<void> = async () => undefined,
+): LocalRewrites => {
+  const exiting = new AbortController()
+  const deps = {
+    store: withForeignEvents(store),
+    stamp: { sdkAppId, now },
+    derivedFiles: [{ rewrite: removeReadModels, rebuild: removeReadModels, compact: async () => undefined }],
+    shutdownSignal: exiting.signal,
+    logger,
+  }
+  const runner = new RewriteRunner(deps)
+  const retention = createRetentionService({ ...deps, days: 0 }, runner)
+  const erasures = createAccountErasureService(
+    { ...deps, adminAccount, recordsOnAir: recordOnAir, loadCursorEncoder: createFeed({ store }).getCursorEncoder },
+    runner,
+  )
+  return {
+    erasures,
+    retention,
+    [Symbol.dispose]: () => {
+      exiting.abort()
+      void retention.stop()
+    },
+  }
+}

@@ -1,0 +1,134 @@
+import { perRoomStreamPrefixes } from '#room'
+import type { EventLog, EventStore, RecordedEvent } from '#store'
+import { markRestored } from '../history-marks.js'
+import { pauseRetention } from '../retention/retention-pause.js'
+import { ErasureJournal, erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { toPages } from '../stored-events/stream-pages.js'
+import { compareLedgers } from './compare-ledgers.js'
+import { copyErasedEvents, readAtPosition, recordCopiedEvents, type RestoredLedger } from './copy-erased-events.js'
+import { readLaterDecisions, singleUseStreamPrefixes, toCarriedEvent } from './decisions.js'
+import { haveSameErasureNumbers, planLaterErasures, type LaterErasure } from './later-erasures.js'
+
+interface CarryOverDeps extends RestoredLedger {
+  /** Finishes the erasures and retention batches in the store's journal, and removes their data from its file. */
+  readonly finishRewrites: () => Promise<void>
+  readonly isCursorInLedger: (cursor: string) => Promise<boolean>
+}
+
+interface ReplacedLedger {
+  readonly log: EventLog
+  /** False if the file has lost its newest events. */
+  readonly isComplete: boolean
+}
+
+export interface CarryOverReport {
+  /** False if decisions may have been lost. Retention is then paused. */
+  readonly isComplete: boolean
+  /** The events of the replaced ledger that record the decisions, except for used keys and ended sessions. */
+  readonly decisions: readonly RecordedEvent[]
+  readonly erasures: readonly Omit<LaterErasure, 'request'>[]
+  readonly usedKeys: number
+  /** The number of events that retention had emptied, and that are back. */
+  readonly expiredEvents: number
+}
+
+const nothingCarried: CarryOverReport = { isComplete: false, decisions: [], erasures: [], usedKeys: 0, expiredEvents: 0 }
+
+/**
+ * Turns a copy of a backup into the restored ledger. Decisions outlive data (docs/adr/024-acknowledged-restores.md), so the copy receives
+ * every later decision of the ledger that it replaces. That ledger is only read, and may be damaged.
+ * @throws StoreUnavailableError, in which case the copy must be discarded
+ */
+export const carryOverDecisions = async (deps: CarryOverDeps, replaced: ReplacedLedger | undefined): Promise<CarryOverReport> => {
+  const { store, stamp } = deps
+  const backupEnd = await store.head()
+  // The backup may have been taken while a room was half renamed or half emptied.
+  await deps.finishRewrites()
+  const report = replaced ? await carryOverFrom(deps, replaced, backupEnd) : nothingCarried
+  // A pause includes the mark.
+  await (report.isComplete ? markRestored(store, stamp.now) : pauseRetention(store, 'restored', stamp.now))
+  return report
+}
+
+const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, backupEnd: bigint): Promise<CarryOverReport> => {
+  const { store } = deps
+  const { log } = replaced
+
+  // 1. Find out what the backup lacks.
+  const { events: decisions, isComplete: hasAllDecisions } = await readLaterDecisions(store, log)
+  const laterJobIds = new Set(decisions.filter(({ stream }) => stream === erasureJournalStream).map(({ data }) => data['erasureId']))
+  const comparison = await compareLedgers(store, log, laterJobIds)
+  const { sharedUpTo, unsharedStreams, expiredEvents } = comparison
+  const canCopy = hasAllDecisions && comparison.isComplete && (await haveSameErasureNumbers(store, decisions))
+  const erasures = await planLaterErasures(log, decisions, comparison, canCopy && unsharedStreams.size === 0)
+
+  // 2. Erase the backup's events as the replaced ledger did.
+  const copiedPositions = canCopy ? await copyErasedEvents(deps, log, comparison) : []
+
+  // 3. Repeat the decisions in their original order, so that a later hold does not block an earlier erasure.
+  await appendDecisions(deps, decisions, erasures)
+  const { usedKeys, hasAllKeys } = await appendSingleUseEvents(store, log, sharedUpTo)
+
+  // 4. Prove the copied changes, and remove the old content from the file.
+  await recordCopiedEvents(deps, copiedPositions, new Set(erasures.map(({ erasureId }) => erasureId)))
+  await deps.finishRewrites()
+  if (copiedPositions.length > 0 && erasures.every(({ isApplied }) => !isApplied)) {
+    await store.compact!()
+  }
+
+  // A ledger that was begun from scratch, or an older copy of the backup, does not know what was decided after the backup.
+  const isSuccessor = sharedUpTo >= backupEnd || (sharedUpTo >= 0n && (await log.head()) > sharedUpTo)
+  return {
+    isComplete: isSuccessor && replaced.isComplete && hasAllDecisions && comparison.isComplete && hasAllKeys,
+    decisions,
+    erasures: erasures.map(({ request: _request, ...erasure }) => erasure),
+    usedKeys,
+    expiredEvents,
+  }
+}
+
+const appendDecisions = async (
+  deps: CarryOverDeps,
+  decisions: readonly RecordedEvent[],
+  erasures: readonly LaterErasure[],
+): Promise<void> => {
+  const { store } = deps
+  const lastFeedEvent = await store.last(perRoomStreamPrefixes)
+  // The event is read again each time, because an erasure may have renamed its room.
+  const readEndCursor = async (): Promise<string> =>
+    lastFeedEvent ? (await deps.loadCursorEncoder())(await readAtPosition(store, lastFeedEvent.position)) : 'start'
+
+  for (const decision of decisions) {
+    const { stream, type, data } = decision
+    const erasure = erasures.find(({ erasureId }) => erasureId === data['erasureId'])
+    if (type === 'ErasureBegun' && erasure?.request) {
+      await new ErasureJournal(store, () => erasure.requestedAt).begin(erasure.erasureId, erasure.request)
+      await deps.finishRewrites()
+      continue
+    }
+    // An erasure that ran again has written its own record, and one that must be repeated must not be listed as done.
+    if (type === 'ErasureRequested' && (erasure?.request || !erasure?.isApplied)) {
+      continue
+    }
+    const event = toCarriedEvent(decision)
+    const startsAtLostEvent = type === 'ConsumerRegistered' && !(await deps.isCursorInLedger(String(data['cursor'])))
+    await store.append(stream, [startsAtLostEvent ? { ...event, data: { ...data, cursor: await readEndCursor() } } : event], 'any')
+  }
+}
+
+const appendSingleUseEvents = async (
+  store: EventStore,
+  replaced: EventLog,
+  after: bigint,
+): Promise<{ readonly usedKeys: number; readonly hasAllKeys: boolean }> => {
+  const pages = toPages(replaced.readAll({ after, prefixes: singleUseStreamPrefixes }))
+  for (let usedKeys = 0; ;) {
+    const page = await pages.next().catch(() => undefined)
+    if (!page || page.done) {
+      return { usedKeys, hasAllKeys: page !== undefined }
+    }
+    const missing = page.value.filter(({ stream }) => store.revisionOf!(stream) < 0)
+    await Promise.all(missing.map((event) => store.append(event.stream, [toCarriedEvent(event)], 'noStream')))
+    usedKeys += missing.filter(({ type }) => type === 'IdempotencyKeyClaimed').length
+  }
+}

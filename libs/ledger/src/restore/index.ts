@@ -1,0 +1,2 @@
+/** Carries decisions over from the ledger that a restore replaces. Start reading at `carry-over.ts`. */
+export { carryOverDecisions, type CarryOverReport } from './carry-over.js'

@@ -1,0 +1,69 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished } from 'vitest'
+import { createAuditSteps } from './audit-steps.js'
+import { createRoomSteps } from './room-steps.js'
+import { createWorld, eventually } from './world.js'
+
+const dayMs = 86_400_000
+
+/** Starts a service for one test, with helpers that record history, make decisions, back up, and restore. */
+export const startRestorableWorld = async () => {
+  const world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1', RECONCILE_RATE: '0' }, { now: () => Date.now() })
+  const backups = mkdtempSync(join(tmpdir(), 'room-ledger-backups-'))
+  onTestFinished(async () => {
+    await world.close()
+    rmSync(backups, { recursive: true })
+  })
+  const audit = createAuditSteps(world)
+  const get = async (path: string) => (await world.api('get', path).expect(200)).body
+  let eventTime = Date.now() - 40 * dayMs
+  let restoreCount = 0
+  const sendOldCallback = (command: string, body: object) =>
+    world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: (eventTime += 1_000), ...body }).expect(200)
+
+  return {
+    ...audit,
+    world,
+    backups,
+    get,
+    sendOldCallback,
+    rooms: createRoomSteps(world),
+    /** Records a broadcast that ended 40 days ago, with the given owners in turn. */
+    recordOldBroadcast: async (RoomId: string, ...owners: string[]) => {
+      await sendOldCallback('CreateRoom', { RoomInfo: { RoomId, Owner_Account: owners[0] } })
+      for (const [index, owner] of owners.slice(1).entries()) {
+        await sendOldCallback('ChangeOwner', { RoomId, OriginalOwner_Account: owners[index], CurrentOwner_Account: owner })
+      }
+      await sendOldCallback('DestroyRoom', { RoomId, EventType: 'DestroyByUser' })
+    },
+    listRoomIds: async () => (await get('/v1/rooms?sort=roomId')).items.map(({ roomId }) => roomId),
+    waitForExpiry: (roomId: string) => eventually(async () => (await world.api('get', `/v1/rooms/${roomId}`)).status === 404),
+    hold: async (subject: object) =>
+      (
+        await world
+          .api('post', '/v1/legal-holds')
+          .send({ ...subject, reason: 'Dispute' })
+          .expect(201)
+      ).body,
+    release: ({ holdId }) => world.api('post', `/v1/legal-holds/${holdId}/release`).send({ reason: 'Settled' }).expect(200),
+    erase: async (account: string) => {
+      const { body } = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
+      await eventually(async () => (await get(`/v1/erasures/${body.erasureId}`)).status === 'done')
+      return body
+    },
+    backUp: async (name = 'backup') => expect(await audit.run(['backup', join(backups, name)])).toMatchObject({ code: 0, stderr: '' }),
+    /** Returns the command's output. Restore N moves the existing data to the backup `replaced-N`. */
+    restore: async ({ name = 'backup', args = [] as string[], env = {}, prepare = (): unknown => undefined } = {}) => {
+      const moveTo = join(backups, `replaced-${(restoreCount += 1)}`)
+      let result
+      await world.restart(env, async () => {
+        await prepare()
+        result = await audit.run(['restore', join(backups, name), '--move-to', moveTo, ...args])
+      })
+      expect(result).toMatchObject({ code: 0, stderr: '' })
+      return result.stdout as string
+    },
+  }
+}
