@@ -19,6 +19,21 @@ tests:
               summary: a is not responding. The vendor may not retry the callbacks that it misses
               runbook: docs/how-to/go-to-production.md
 
+  - name: alerts when a nightly backup is missed
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_last_backup_timestamp_seconds{instance="a"}', values: '0x1700' }
+      - { series: 'room_ledger_last_backup_timestamp_seconds{instance="b"}', values: '0x1440 86400x260' }
+    alert_rule_test:
+      - { eval_time: 26h, alertname: RoomLedgerBackupOverdue }
+      - eval_time: 28h
+        alertname: RoomLedgerBackupOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: a has had no verified backup for more than 26 hours
+              runbook: docs/how-to/back-up-and-restore.md
+
   - name: alerts once per instance while disk space is low
     interval: 1m
     input_series:

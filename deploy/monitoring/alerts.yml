@@ -11,6 +11,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is not responding. The vendor may not retry the callbacks that it misses'
           runbook: docs/how-to/go-to-production.md
+      - alert: RoomLedgerBackupOverdue
+        expr: time() - room_ledger_last_backup_timestamp_seconds > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has had no verified backup for more than 26 hours'
+          runbook: docs/how-to/back-up-and-restore.md
       - alert: RoomLedgerDiskSpaceLow
         expr: min without (disk) (room_ledger_disk_free_bytes < room_ledger_disk_needed_bytes)
         for: 5m

@@ -125,7 +125,8 @@ export const createProgram = (): Command => {
     .description(
       'Write a verified copy of the ledger and its signing key. The service can keep running. See docs/how-to/back-up-and-restore.md',
     )
-    .argument('<directory>', 'a new directory for the backup')
+    .argument('<directory>', 'a new directory for the backup, or with --keep, the directory for all backups')
+    .option('--keep <count>', 'write a dated directory, and then delete all but this many of the backups that were written this way')
     .action(lazy(async () => (await import('./backup/backup.js')).backUpLedger))
 
   program

@@ -72,6 +72,7 @@ it('misses nothing during a restore with --inbox-only, and an offline erasure co
   expect(await Array.fromAsync(callbacks, (body) => send(url, body))).toEqual([200, 200, 200])
   expect(await send(url, callbacks[0]!, 'another-token')).toBe(401)
   expect(await readStatuses(url)).toEqual([200, 200, 503, 503, 401])
+  expect(await run('backup', 'second')).toEqual({ code: 0, output: expect.stringContaining('lacks 3 callbacks waiting in the inbox') })
   expect(await run('restore', 'backup')).toMatchObject({ code: 0 })
   expect(await run(...erase)).toEqual({ code: 1, output: expect.stringMatching(/inbox .* is in use/) })
   expect(await run(...erase, '--dry-run')).toEqual({ code: 0, output: expect.stringContaining('callbacks waiting: 3') })

@@ -1,33 +1,99 @@
-import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { inspectAuditLog, readRegisteredSigningKeys } from '#audit'
-import { merkleTreeStreams } from '#ledger'
+import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
+import { writeLastBackupTime } from '#ledger/checklist'
+import { checkDirectoryWritable, type Settings } from '#platform/settings'
+import { ledgerStreamName, readFirstOwnEvent } from '#store'
 import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
-import { formatCount, print, printError, UserError } from '../run-command.js'
+import { describeBacklog, tryReadBacklog } from '../local-inbox.js'
+import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
 import { checkStoreExists, readLedgerFile } from '../stores.js'
 import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
-import { assertSpaceForBackup, getPartialCopyPath, lockBackup, removeInterruptedBackup } from './partial-backup.js'
+import { addToSeries, deleteOldBackups, getDatedDirectory, parseKeepCount, removeInterruptedDatedBackups } from './backup-series.js'
+import { assertSpaceForCopy, measureLedgerFile } from './copy-space.js'
+import { getPartialCopyPath, lockBackup, removeInterruptedBackup } from './partial-backup.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
+
+interface WrittenBackup {
+  readonly eventCount: number
+  readonly ledgerId: string
+  /** False if the ledger conflicts with its checkpoints. The backup is still useful as evidence. */
+  readonly isConsistent: boolean
+}
 
 /**
  * Runs `room-ledger backup`. It only reads the ledger, so the service can keep running.
  * @throws UserError
  */
-export const backUpLedger = async (directoryArgument: string): Promise<void> => {
+export const backUpLedger = async (directoryArgument: string, { keep }: { readonly keep?: string }): Promise<void> => {
+  const keepCount = keep === undefined ? undefined : parseKeepCount(keep)
   const { settings, ledgerPath: ledgerFile } = loadSqliteSettings('backup')
   const storeProblem = checkStoreExists(settings.eventStore)
   if (storeProblem) {
     throw new UserError(storeProblem)
   }
   const directory = resolve(directoryArgument)
+  const startedAt = new Date()
+  // A callback that leaves the inbox during the copy is not in the backup either, so count them first.
+  const backlog = tryReadBacklog(settings.dataDir)
+  if (keepCount === undefined) {
+    await createBackup(settings, ledgerFile, directory)
+  } else {
+    await createDatedBackup(settings, ledgerFile, directory, keepCount)
+  }
+  try {
+    writeLastBackupTime(settings.dataDir, startedAt)
+  } catch (error) {
+    printError(`Warning: doctor and the metrics will not know of this backup, because DATA_DIR cannot be written (${getErrorCode(error)}).`)
+  }
+  if (typeof backlog === 'string') {
+    printError(`Warning: the backup may lack callbacks. ${backlog}`)
+  } else if (backlog.waiting > 0) {
+    printError(`Warning: the backup lacks ${describeBacklog(backlog)}. Back up again once the service has recorded the backlog.`)
+  }
+  if (existsSync(settings.dataDir) && (realpathSync(directory) + sep).startsWith(realpathSync(settings.dataDir) + sep)) {
+    printError(
+      'Warning: the backup is inside DATA_DIR. Move it elsewhere, so that it is not lost along with the ledger. Erasures do not remove data from backups.',
+    )
+  }
+}
+
+const createDatedBackup = async (settings: Settings, ledgerFile: string, parent: string, keepCount: number): Promise<void> => {
+  const problem = checkDirectoryWritable(parent)
+  if (problem !== undefined) {
+    throw new UserError(`No backup was written: ${problem}`)
+  }
+  if (mkdirSync(parent, { recursive: true }) !== undefined) {
+    transferDirectoryOwnership(parent, statSync(ledgerFile))
+  }
+  // Two runs at once could prune each other's backups.
+  using _lock = lockBackup(parent)
+  removeInterruptedDatedBackups(parent)
+  const directory = getDatedDirectory(parent, new Date())
+  const { ledgerId, isConsistent } = await createBackup(settings, ledgerFile, directory)
+  const olderBackups = addToSeries(directory, ledgerId)
+  transferDirectoryOwnership(directory, statSync(ledgerFile))
+  syncDirectory(parent)
+  if (isConsistent) {
+    deleteOldBackups(olderBackups.slice(keepCount - 1))
+  } else {
+    printError('Warning: no old backup was deleted, because you may need one to repair the ledger.')
+  }
+}
+
+/** Leaves either a complete backup or nothing. */
+const createBackup = async (settings: Settings, ledgerFile: string, directory: string): Promise<WrittenBackup> => {
   const isNewDirectory = !existsSync(directory)
   removeInterruptedBackup(directory)
   createPrivateDirectory(directory)
   try {
-    const eventCount = await writeBackup(ledgerFile, settings.audit.signingKeyFile, directory)
+    const backup = await writeBackup(settings, ledgerFile, directory)
     transferDirectoryOwnership(directory, statSync(ledgerFile))
-    print(`Backed up and verified ${formatCount(eventCount, 'event')} and the signing key in ${directory}\n`)
+    print(`Backed up and verified ${formatCount(backup.eventCount, 'event')} and the signing key in ${directory}\n`)
     print('The backup contains personal data and the private key. Copy it to a safe place on another machine.\n')
+    return backup
   } catch (error) {
     const leftovers = isNewDirectory ? [directory] : readdirSync(directory).map((name) => join(directory, name))
     for (const path of leftovers) {
@@ -35,34 +101,31 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
     }
     throw new UserError(`No backup was written. ${(error as Error).message}`, { cause: error })
   }
-  if (existsSync(settings.dataDir) && realpathSync(directory).startsWith(realpathSync(settings.dataDir) + sep)) {
-    printError(
-      'Warning: the backup is inside DATA_DIR. Move it elsewhere, so that it is not lost along with the ledger. Erasures do not remove data from backups.',
-    )
-  }
 }
 
-/** @returns the number of events in the backup */
-const writeBackup = async (ledgerFile: string, keyFile: string, directory: string): Promise<number> => {
+const writeBackup = async ({ dataDir, audit }: Settings, ledgerFile: string, directory: string): Promise<WrittenBackup> => {
   using _lock = lockBackup(directory)
-  assertSpaceForBackup(ledgerFile, directory)
+  assertSpaceForCopy(directory, measureLedgerFile(ledgerFile), dataDir, ledgerFile)
+  const keyFile = audit.signingKeyFile
   const backup = getBackupFiles(directory)
   // Write to a temporary name and rename the file at the end, so that an interrupted backup cannot be mistaken for a complete backup.
   const partialCopy = getPartialCopyPath(directory)
   const eventCount = await createVerifiedCopy(ledgerFile, partialCopy)
-  await readLedgerFile(partialCopy, async (log) => {
+  const inspection = await readLedgerFile(partialCopy, async (log) => {
     const keyProblem = checkSigningKey(keyFile, (await readRegisteredSigningKeys(log)).at(-1)?.verifier)
     if (keyProblem !== undefined) {
       throw new UserError(`AUDIT_SIGNING_KEY_FILE: ${keyFile} ${keyProblem}`)
     }
-    // If the ledger conflicts with its checkpoints, print a warning and continue. The backup is still useful as evidence.
-    const { problem } = await inspectAuditLog(log, merkleTreeStreams)
-    if (problem !== undefined) {
+    const { problem, lostCheckpoints } = await inspectAuditLog(log, merkleTreeStreams)
+    // A room that is half renamed or half emptied only seems to lack events. A restore finishes that rewrite.
+    const isConsistent = problem === undefined || (lostCheckpoints.length === 0 && (await listUnfinishedRewrites(log)).length > 0)
+    if (!isConsistent) {
       printError(`Warning: ${problem}.`)
     }
+    return { isConsistent, ledgerId: hash('sha256', `backup series ${(await readFirstOwnEvent(log, ledgerStreamName))?.id}`) }
   })
   copySigningKey(keyFile, backup.key)
   renameSync(partialCopy, backup.ledger)
   syncDirectory(directory)
-  return eventCount
+  return { eventCount, ...inspection }
 }

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { UserError } from '../run-command.js'
@@ -7,9 +7,6 @@ import { getBackupFiles } from './backup-directory.js'
 const partialFileName = /^room-ledger\.db\.part/
 /** A backup writes these files before it completes. */
 const earlyFileName = /^(\.gitignore|audit-key\.pem(\.rotation)?)$/
-
-/** The space to leave for new events if the backup shares the ledger's disk. */
-const reservedBytes = 64 * 2 ** 20
 
 /** The path is unique, because the process that copies the ledger can outlive a killed command. */
 export const getPartialCopyPath = (directory: string): string => `${getBackupFiles(directory).ledger}.part-${process.pid}`
@@ -37,8 +34,8 @@ export const lockBackup = (directory: string): Disposable => {
   }
 }
 
-/** Empties a directory that has nothing but the leftovers of an interrupted backup. */
-export const removeInterruptedBackup = (directory: string): void => {
+/** Empties a directory that has nothing but the leftovers of an interrupted backup. Returns true if it did. */
+export const removeInterruptedBackup = (directory: string): boolean => {
   const names = existsSync(directory) && statSync(directory).isDirectory() ? readdirSync(directory) : []
   const hasOnlyOwnIgnoreFile = names.join() === '.gitignore' && readFileSync(join(directory, '.gitignore'), 'utf8') === '*\n'
   const wasInterrupted = hasOnlyOwnIgnoreFile || names.some((name) => partialFileName.test(name))
@@ -47,18 +44,7 @@ export const removeInterruptedBackup = (directory: string): void => {
     for (const name of names.filter((other) => !other.includes('.part-lock'))) {
       rmSync(join(directory, name), { force: true })
     }
+    return true
   }
-}
-
-/** @throws UserError if the copy would not fit, or would fill the disk that the service writes to */
-export const assertSpaceForBackup = (ledgerFile: string, directory: string): void => {
-  const { size, dev } = statSync(ledgerFile)
-  const logSize = statSync(`${ledgerFile}-wal`, { throwIfNoEntry: false })?.size ?? 0
-  const neededBytes = size + logSize + (dev === statSync(directory).dev ? Math.min(size, reservedBytes) : 0)
-  const { bavail, bsize, blocks } = statfsSync(directory)
-  // A file system that reports no blocks does not know its size.
-  if (blocks > 0 && bavail * bsize < neededBytes) {
-    const [neededMb, freeMb] = [Math.ceil(neededBytes / 1e6), Math.floor((bavail * bsize) / 1e6)]
-    throw new UserError(`It needs ${neededMb} MB of free space, but ${directory} has ${freeMb} MB. Choose a directory on another disk.`)
-  }
+  return false
 }

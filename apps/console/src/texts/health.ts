@@ -131,6 +131,7 @@ export const healthTexts = {
     checks: {
       'disk-space': ['Keep enough disk space free', '保留足够的磁盘空间'],
       'real-vendor': ['Connect to the real vendor', '连接真实的服务商'],
+      'recent-backup': ['Back up the ledger every day', '每天备份账本'],
       'api-keys': ['Give each client its own API key', '为每个客户端分配单独的 API 密钥'],
       'ledger-origin': ['Give the ledger a unique name', '为账本设置唯一的名称'],
       'checkpoint-sink': ['Copy checkpoints to external storage', '将检查点复制到外部存储'],
@@ -149,6 +150,7 @@ export const healthTexts = {
     details: {
       'disk-space': [undefined, '数据所在磁盘的可用空间不足：已擦除的数据可能无法从磁盘清除，磁盘写满后回调会丢失。请释放空间或扩容。'],
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
+      'recent-backup': [undefined, '最近 26 小时内没有已知的备份：请每天运行 room-ledger backup。'],
       'api-keys': [undefined, '正在使用试用密钥：请在 API_KEYS_FILE 中为每个客户端设置自己的密钥。'],
       'ledger-origin': [
         undefined,

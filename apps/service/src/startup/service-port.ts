@@ -6,6 +6,7 @@ import Fastify from 'fastify'
 import type { Inbox } from '#ledger/inbox'
 import { createConnectionManager, getLocalUrl } from '#platform'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
+import { registerBackupGauge } from '../health/backup.metrics.js'
 import { registerDiskGauges } from '../health/disk.metrics.js'
 import { ClosingNotice } from './closing-notice.js'
 import { listen, listenOnInheritedSockets } from './listen.js'
@@ -39,6 +40,7 @@ export const createServicePort = async (
   const { settings, logger } = options
   const gateway = new CallbackGateway(settings, inbox, logger)
   registerDiskGauges(settings)
+  registerBackupGauge(settings)
   const connections = createConnectionManager()
   const closingNotice = new ClosingNotice()
   let application: RequestListener | undefined
