@@ -18,7 +18,13 @@ export interface Backend {
 export const createBackend = (mode: ProjectionsMode = 'all'): Backend => {
   const log = createLog()
   const manager = mode === 'none' ? undefined : createProjectionManager(log, createSystemProjections(mode === 'all'))
-  const stopLinking = linkByCategory(log, () => isByCategoryRunning(manager))
+  const stopLinking = linkByCategory(
+    log,
+    () => isByCategoryRunning(manager),
+    (position) => {
+      manager!.all.get('$by_category')!.progress.position = `C:${position}/P:${position}`
+    },
+  )
   return {
     log,
     manager,

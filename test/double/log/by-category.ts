@@ -17,9 +17,10 @@ export const getCategory = (stream: string): string | undefined => {
  * Simulates the `$by_category` projection, which links each event of a stream such as `room-1` into `$ce-room` after a short delay.
  *
  * @param isRunning returns whether the projection is currently running
+ * @param onCheckpoint receives the position of each processed event. The server checkpoints only every 4,000 events.
  * @returns a function that stops the linking
  */
-export const linkByCategory = (log: InMemoryLog, isRunning: () => boolean): (() => void) => {
+export const linkByCategory = (log: InMemoryLog, isRunning: () => boolean, onCheckpoint: (position: bigint) => void): (() => void) => {
   let nextIndex = 0
   let timer: NodeJS.Timeout | undefined
   const linkNewRecords = () => {
@@ -29,6 +30,7 @@ export const linkByCategory = (log: InMemoryLog, isRunning: () => boolean): (() 
     // Links are appended to the log too, so this loop also visits them and skips them.
     for (; isRunning() && nextIndex < log.records.length; nextIndex += 1) {
       linkRecord(log, log.records[nextIndex]!)
+      onCheckpoint(log.records[nextIndex]!.position)
     }
   }
   const unsubscribe = log.onCommit(() => (timer ??= setTimeout(linkNewRecords, linkDelayMs)))

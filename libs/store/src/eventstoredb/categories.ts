@@ -2,15 +2,15 @@ import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
+import { createProjectionAdminClient } from './projections/admin-client.js'
+import { fetchCategoryCheckpoint } from './projections/system-projections.js'
 import { readLogRange } from './read-range.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
 
 /** How long a read waits for the server's next message. */
 const idleTimeoutMs = 3_000
-/** The number of recent events to read directly from the log, because the `$by_category` projection may not have processed them yet. */
-const recentEventCount = 50
-/** The upper limit when counting the events that the `$by_category` projection has not processed yet. */
+/** The upper limit when reading the events that the `$by_category` projection has not processed yet. */
 const maxUnlinkedCount = 500
 
 interface LinkedEvent {
@@ -27,8 +27,7 @@ interface LinkedEvent {
  */
 export const createCategoryReader = (connection: EsdbConnection, retryForMs: number, { waitsForScans = true } = {}) => {
   const timeouts = { retryForMs, idleTimeoutMs, waitsForScans }
-  const readRecentEvents = (): Promise<RecordedEvent[]> =>
-    readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
+  const admin = createProjectionAdminClient(connection, 0)
 
   /** Reads a category stream backward and calls `select` on each link. Returns the first result that is not undefined. */
   const searchLinks = <Value>(category: string, select: (link: ResolvedEvent) => Value | undefined): Promise<Value | undefined> =>
@@ -68,8 +67,20 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     return position ?? -1n
   }
 
-  const isLinked = async ({ stream, position }: RecordedEvent): Promise<boolean> =>
-    (await findLastLinkedPosition(stream.slice(0, stream.indexOf('-')))) >= position
+  /** Reads the events that are newer than all links of these categories. The projection's checkpoint limits the scan of the log. */
+  const readUnlinked = async (categories: readonly string[]): Promise<RecordedEvent[]> => {
+    // Without the checkpoint, as on a server that runs no projections, the scan only takes longer.
+    const checkpoint = fetchCategoryCheckpoint(admin).catch(() => -1n)
+    const positions = await Promise.all([checkpoint, ...categories.map(findLastLinkedPosition)])
+    const linkedUpTo = positions.reduce((a, b) => (a > b ? a : b))
+    const events = await readLogRange(connection, timeouts, {
+      direction: 'forwards',
+      from: linkedUpTo >= 0n ? linkedUpTo : undefined,
+      limit: maxUnlinkedCount + 1,
+      prefixes: categories.map((category) => `${category}-`),
+    })
+    return events.filter(({ position }) => position > linkedUpTo).slice(0, maxUnlinkedCount)
+  }
 
   return {
     /**
@@ -81,30 +92,17 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
 
     /** Counts the events in a category that `$by_category` has not linked yet, up to 500. */
     countUnlinked: async (category: string): Promise<number> => {
-      const prefix = `${category}-`
-      // Read the recent events before the category stream, so that an event that is linked between the two reads is not counted as
-      // unlinked.
-      const recentEvents = await readRecentEvents()
-      const linkedPosition = await findLastLinkedPosition(category)
-      const includesAllUnlinked = recentEvents.length < recentEventCount || (await isLinked(recentEvents.at(-1)!))
-      const from = linkedPosition >= 0n ? linkedPosition : undefined
-      const candidates = includesAllUnlinked
-        ? recentEvents.filter(({ stream }) => stream.startsWith(prefix))
-        : await readLogRange(connection, timeouts, { direction: 'forwards', limit: maxUnlinkedCount, prefixes: [prefix], from })
+      const unlinked = await readUnlinked([category])
       // Do not count link events (`$>`) written by other programs. The server may file such an event under the category of the event that
       // it points to, so it might never appear in this category stream.
-      return candidates.filter(({ position, type }) => position > linkedPosition && type !== '$>').length
+      return unlinked.filter(({ type }) => type !== '$>').length
     },
 
-    /** Returns the newest event across several categories, or `unknown` if `$by_category` is lagging or not running. */
+    /** Returns the newest event across several categories, or `unknown` if `$by_category` is far behind. */
     last: async (categories: readonly string[]): Promise<RecordedEvent | undefined | 'unknown'> => {
-      const recentEvents = await readRecentEvents()
-      const recentMatch = recentEvents.find(({ stream }) => categories.some((category) => stream.startsWith(`${category}-`)))
-      if (recentMatch || recentEvents.length < recentEventCount) {
-        return recentMatch
-      }
-      if (!(await isLinked(recentEvents.at(-1)!))) {
-        return 'unknown'
+      const unlinked = await readUnlinked(categories)
+      if (unlinked.length > 0) {
+        return unlinked.length < maxUnlinkedCount ? unlinked.at(-1) : 'unknown'
       }
       const lastLinks = await Promise.all(categories.map((category) => findLastLinked(category)))
       return lastLinks.flatMap((link) => (link ? [link.event] : [])).toSorted((a, b) => (a.position > b.position ? -1 : 1))[0]

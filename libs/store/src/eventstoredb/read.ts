@@ -172,7 +172,8 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
    */
   const last = async (prefixes: readonly string[]): Promise<RecordedEvent | undefined> => {
     const categories = prefixes.map((prefix) => /^([^$-][^-]*)-$/.exec(prefix)?.[1])
-    const event = categories.every((category) => category !== undefined) ? await categoryReader.last(categories) : 'unknown'
+    const hasOnlyCategories = categories.length > 0 && categories.every((category) => category !== undefined)
+    const event = hasOnlyCategories ? await categoryReader.last(categories) : 'unknown'
     return event === 'unknown' ? scanForLastEvent(prefixes) : event
   }
 

@@ -43,6 +43,16 @@ describe('the store, when the log ends with many events that are unrelated to ro
     expect(double.scannedRecordCount - before).toBeLessThan(tailLength / 10)
   })
 
+  it('does not scan the events of streams without a category', async () => {
+    await append('bookings', tailLength)
+    await append('emitted-a', 1)
+    await expect.poll(() => double.log.stream('$ce-emitted').length).toBe(tailLength + 1)
+    const before = double.scannedRecordCount
+
+    expect(await database.store.last([`${counter.tag}-`, 'nothing-'])).toMatchObject({ revision: 2 })
+    expect(double.scannedRecordCount - before).toBeLessThan(tailLength / 10)
+  })
+
   it('rebuilds a projection and reports its status without scanning the unrelated events', async () => {
     const projections = database.projections([counter.definition], { check: checkDefinition })
     await projections.start()

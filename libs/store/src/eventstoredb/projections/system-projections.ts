@@ -43,6 +43,13 @@ export const diagnoseCategoryProjection = async (admin: ProjectionAdminClient): 
   return status === 'Running' ? undefined : `it depends on the system projection ${categoryProjection}, which is ${status ?? 'missing'}`
 }
 
+/** Returns a log position up to which `$by_category` has written all links, or -1n if the server reports none. */
+export const fetchCategoryCheckpoint = async (admin: ProjectionAdminClient): Promise<bigint> => {
+  const { lastCheckpoint } = await admin.status(categoryProjection)
+  // The commit and prepare positions differ before the first event, and inside an explicit transaction.
+  return BigInt(/^C:(\d+)\/P:\1$/.exec(lastCheckpoint)?.[1] ?? -1)
+}
+
 /** Returns undefined if the server does not have the projection. */
 const getCategoryProjectionStatus = async (admin: ProjectionAdminClient): Promise<ProjectionStatus['status'] | undefined> => {
   try {
