@@ -26,7 +26,7 @@ export const toSigningError = (error: unknown): ApiErrorResult => {
 }
 
 /** Returns true if no checkpoint can be signed because the log conflicts with an earlier checkpoint, or the sink is unreadable. */
-export const isLedgerInconsistent = (result: ApiErrorResult): boolean =>
+export const isSigningSuspended = (result: ApiErrorResult): boolean =>
   result.refused === 'no-checkpoint' && (result.kind === 'inconsistent' || result.kind === 'sink-away')
 
 /** Finds or signs the checkpoint that a proof, export, or report is based on. */

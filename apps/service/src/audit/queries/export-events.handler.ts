@@ -8,7 +8,7 @@ import { bisectStream, withForeignEvents, readLastOwnEvent, type EventStore, typ
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
-import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
+import { CheckpointsService, isSigningSuspended } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
 import { ExportStatementService } from '../export-statement.service.js'
 import { RewriteWatcher } from '../rewrite-watcher.service.js'
@@ -127,13 +127,13 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 
   /**
-   * Returns the checkpoint to base the export on, which is normally a newly signed one. Signing is not possible if the log has lost events.
-   * In that case, a CSV export uses the current tree size, and an NDJSON export uses the last checkpoint before the loss, provided that it
-   * is still valid.
+   * Returns the checkpoint to base the export on, which is normally a newly signed one. Signing is not possible if the log has lost events
+   * or the sink is unreadable. In that case, a CSV export uses the current tree size. After a loss, an NDJSON export uses the last checkpoint
+   * before it, provided that it is still valid.
    */
   private async findCurrentCheckpoint(format: 'ndjson' | 'csv'): Promise<{ size: number; note?: string } | ApiErrorResult> {
     const result = await this.checkpoints.signNow()
-    if (!isRefusal(result) || !isLedgerInconsistent(result)) {
+    if (!isRefusal(result) || !isSigningSuspended(result)) {
       return result
     }
     if (format === 'csv') {

@@ -20,7 +20,7 @@ import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { presentRoomAsOf } from '../../common/room.presenter.js'
-import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
+import { CheckpointsService, isSigningSuspended } from '../checkpoints.service.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner } from '../owner-sentence.js'
 import { renderOwnerReport, type ReportPage } from '../report/owner-report.js'
@@ -60,7 +60,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
     // Sign after loading the room, so that the checkpoint covers every event in the report.
     const checkpoint = await this.checkpoints.signNow()
-    if (isRefusal(checkpoint) && !isLedgerInconsistent(checkpoint)) {
+    if (isRefusal(checkpoint) && !isSigningSuspended(checkpoint)) {
       return checkpoint
     }
 

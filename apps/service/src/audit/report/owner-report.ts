@@ -212,7 +212,7 @@ Alternatively, download <code>/v1/audit/export?roomId=${encodeURIComponent(roomI
   .split('\n')
   .map((line) => html`${line}<br>`)}</pre>`
 
-const uncoveredWarning = html`<p class="verdict broken">This report is not covered by a checkpoint. The ledger has lost or changed events, for example because a backup was restored, and signing is suspended until an administrator acknowledges this.</p>`
+const uncoveredWarning = html`<p class="verdict broken">This report is not covered by a checkpoint, because signing is suspended. Either the checkpoint sink cannot be read, or the ledger has lost or changed events, for example because a backup was restored.</p>`
 
 const renderRestore = ({ number, recordedAt, requestedBy, reason }: RestoreRecord, formatTimes: (text: string) => string): Html =>
   html`<p>The ledger may lack events, because it was restored. Restore ${number} was acknowledged by <bdi>${requestedBy.id}</bdi> at ${formatTimes(recordedAt)}. Reason: <bdi>${reason ?? 'erased'}</bdi></p>`
