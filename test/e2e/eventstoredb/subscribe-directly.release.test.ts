@@ -43,6 +43,6 @@ it('removes an erased name from the copy of a ledger with a prefix', async () =>
   await world.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(202)
 
   const readCopy = () => readFile(join(cwd, 'store.db'), 'latin1')
-  await expect.poll(readCopy, { timeout: 20_000 }).toContain('erased:1')
-  await expect.poll(readCopy, { timeout: 20_000 }).not.toContain('annabelle')
+  await expect.poll(readCopy).toContain('erased:1')
+  await expect.poll(readCopy).not.toContain('annabelle')
 })

@@ -4,9 +4,11 @@ import { PeriodicTask } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
+import { pauseRetention } from '#ledger'
 import { LOGGER, type Logger } from '#platform'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
 import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
+import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
 const pollIntervalMs = 1_000
@@ -41,6 +43,7 @@ export class ErasureSync {
 
   /** The log position of the most recent event rewrite (caused by an erasure) that this instance has seen. */
   private lastRewrite = -1n
+  private handledRestoreCount = 0
   private lastPolledAt = performance.now()
   private isStoreUnavailable = false
   private isCatchingUp = false
@@ -52,7 +55,8 @@ export class ErasureSync {
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_INDEX) roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) auditLog: AuditLog,
-    @Inject(LOGGER) logger: Logger,
+    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly clock: Clock,
     receivedCallbacks: ReceivedCallbackLog,
   ) {
     store.invalidation.subscribe(() => receivedCallbacks.forgetRooms())
@@ -128,8 +132,26 @@ export class ErasureSync {
     return !this.isCatchingUp || Promise.race([this.caughtUp.then(() => true), delay(catchUpTimeoutMs, false)])
   }
 
+  /**
+   * Pauses retention if the server was restored while this instance was running. The next poll then drops the erasures that were lost.
+   * @throws StoreUnavailableError
+   */
+  async checkForRestore(): Promise<void> {
+    await this.store.logReplacements?.check()
+    const count = this.store.logReplacements?.count ?? 0
+    if (count > this.handledRestoreCount) {
+      await pauseRetention(this.store, 'events-lost', this.clock.now)
+      this.handledRestoreCount = count
+      this.logger.error(
+        { context: 'erasure' },
+        'EventStoreDB has lost events, probably in a restore. Repeat the holds and erasures since its backup. See docs/how-to/back-up-and-restore.md',
+      )
+    }
+  }
+
   private async pollAndCompact(signal: AbortSignal): Promise<void> {
     try {
+      await this.checkForRestore()
       await this.poll()
     } catch {
       this.isStoreUnavailable = true
@@ -142,7 +164,8 @@ export class ErasureSync {
   private async poll(): Promise<void> {
     const startedAt = performance.now()
     const position = await this.store.syncRewrites!()
-    if (position > this.lastRewrite) {
+    // The position moves backward if the server was restored.
+    if (position !== this.lastRewrite) {
       this.lastRewrite = position
       this.uncompactedSince = performance.now()
       this.isCatchingUp = true

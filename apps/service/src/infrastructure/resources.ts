@@ -2,7 +2,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
 import type { LogTaskRunner } from '#ledger'
-import { addSettingNameToStoreError, openLedger, saveLastUsedPrefix } from '#ledger/open'
+import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { withForeignEvents, type EventStore } from '#store'
@@ -41,15 +41,17 @@ export const openResources = async (
   { waitsForHost = false } = {},
 ): Promise<Resources> => {
   const { dataDir, eventStore } = settings
-  const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), {
+  const opened = await openLedger(settings, logger.child({ context: 'store' }), {
     onWaiting: reportWaiting,
     waitsForHost,
   })
+  const { store, projections: openProjections } = opened
   try {
     const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))
     // Earlier releases kept these files directly in DATA_DIR.
     moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
     removeReadModelFile(dataDir, 'projections')
+    await pauseRetentionIfRestored(opened, dataDir)
     const [readSide] = await Promise.all([
       startReadSide({ eventStore, dataDir }, withForeignEvents(store), logger.child({ context: 'read-side' })),
       whileWaiting(),

@@ -13,6 +13,7 @@ import { Inbox } from '#ledger/inbox'
 import { registerGauge, type Requester } from '#platform'
 import type { EventStore } from '#store'
 import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
+import { ErasureSync } from '../erasure/erasure-sync.service.js'
 import { RETENTION } from '../erasure/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
@@ -36,6 +37,7 @@ export class RetentionControl {
     @Inject(CHECKPOINT_SIGNER) private readonly signer: CheckpointSigner,
     private readonly clockCheck: ClockCheck,
     private readonly clock: Clock,
+    private readonly erasureSync: ErasureSync,
     inbox: Inbox,
     coverage: Coverage,
   ) {
@@ -73,7 +75,8 @@ export class RetentionControl {
     return this.readPause()
   }
 
-  private checkForLoss(): Promise<boolean> {
+  private async checkForLoss(): Promise<boolean> {
+    await this.erasureSync.checkForRestore()
     return this.signer.checkForLoss()
   }
 

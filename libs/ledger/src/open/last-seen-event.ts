@@ -2,7 +2,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { pathToFileURL } from 'node:url'
-import type { RecordedEvent } from '#store'
+import { readVisibleEventAt, type RecordedEvent } from '#store'
+import { pauseRetention } from '#ledger'
+import type { OpenedStore } from './open-store.js'
 
 export type EventReference = Pick<RecordedEvent, 'stream' | 'revision' | 'id' | 'position'>
 
@@ -20,5 +22,21 @@ export const readLastSeenEvent = (dataDir: string): EventReference | undefined =
     return row && ({ ...row, position: BigInt(String(row['position'])) } as EventReference)
   } catch {
     return undefined
+  }
+}
+
+/**
+ * Pauses retention if EventStoreDB was restored while this instance was stopped. Call it before the read models are rebuilt, because without
+ * a checkpoint sink, they are the only evidence.
+ */
+export const pauseRetentionIfRestored = async ({ store, maskedEvents }: OpenedStore, dataDir: string): Promise<void> => {
+  const lastSeen = store.engine === 'eventstoredb' ? readLastSeenEvent(dataDir) : undefined
+  // A rewrite changes an event's ID and stream, and a migration changes its position. Neither is a loss.
+  if (!lastSeen || maskedEvents?.has(lastSeen.position)) {
+    return
+  }
+  const event = await readVisibleEventAt(store, lastSeen.stream, lastSeen.revision)
+  if (event !== 'hidden' && event?.id !== lastSeen.id) {
+    await pauseRetention(store, 'events-lost', () => new Date().toISOString(), `position ${lastSeen.position}`)
   }
 }
