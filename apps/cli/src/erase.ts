@@ -2,7 +2,7 @@ import { listManualErasureSteps, webhookStreamNames } from '#feed/deliveries'
 import { createConsumerStore, createFeed } from '#feed'
 import {
   containsAccount,
-  describeUnerasedData,
+  withRemainingSteps,
   isRefusal,
   type AccountErasureService,
   type ErasurePreview,
@@ -69,9 +69,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     await retention.refresh()
     const results = await eraseEach(erasures, accounts, options)
     const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
-    const outputs = results.map((result) =>
-      'error' in result ? result : { ...result, remaining: [...steps, ...describeUnerasedData(result)] },
-    )
+    const outputs = results.map((result) => ('error' in result ? result : withRemainingSteps(result, steps)))
     return options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
   } finally {
     await store.close()
@@ -138,7 +136,9 @@ const eraseEach = async (
   return results.map((result) => ('erasureId' in result ? currentById.get(result.erasureId)! : result))
 }
 
-const printResult = (result: EraseResult): number => {
+type PrintedResult = { readonly events: number } | { readonly error: string }
+
+const printResult = (result: PrintedResult): number => {
   if ('error' in result) {
     throw new UserError(result.error)
   }
@@ -147,7 +147,7 @@ const printResult = (result: EraseResult): number => {
 }
 
 /** Prints the results. Accounts are identified by line number, so that saved output does not reveal who was erased. */
-const printResults = (results: readonly EraseResult[], accounts: readonly AccountFileEntry[]): number => {
+const printResults = (results: readonly PrintedResult[], accounts: readonly AccountFileEntry[]): number => {
   const rows = results.map((result, index) => ({ line: accounts[index]!.line, ...result }))
   print(`${JSON.stringify(rows, null, 2)}\n`)
   const failures = rows.filter((row) => 'error' in row)

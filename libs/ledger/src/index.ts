@@ -25,7 +25,8 @@ export type { Mention } from './erasure/eraser.js'
 export { mentionPolicies, type MentionCounts, type MentionPolicy } from './rewrite/journal-entries.js'
 export { getParameterKind } from './stored-events/event-fields.js'
 export { containsAccount } from './erasure/rules/replace-word.js'
-export { describeUnerasedData, ErasurePlanner } from './erasure/erasure-plan.js'
+export { withRemainingSteps, type WithRemainingSteps } from './erasure/remaining-steps.js'
+export { ErasurePlanner } from './erasure/erasure-plan.js'
 export {
   createAccountErasureService,
   type ErasurePreview,

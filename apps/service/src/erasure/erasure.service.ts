@@ -1,7 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { listManualErasureSteps } from '#feed/deliveries'
 import {
-  describeUnerasedData,
+  withRemainingSteps,
+  type WithRemainingSteps,
   type AccountErasureService,
   type ErasureProgress,
   type RecordedErasure,
@@ -38,12 +39,9 @@ export class ErasureService {
   }
 
   /** Returns all erasures, oldest first, each with the manual steps that remain. */
-  async list(): Promise<(RecordedErasure & { progress?: ErasureProgress; remaining: readonly string[] })[]> {
+  async list(): Promise<WithRemainingSteps<RecordedErasure & { progress?: ErasureProgress }>[]> {
     const remaining = await this.remainingSteps()
-    return (await this.erasures.listWithProgress()).map((erasure) => ({
-      ...erasure,
-      remaining: [...remaining, ...describeUnerasedData(erasure)],
-    }))
+    return (await this.erasures.listWithProgress()).map((erasure) => withRemainingSteps(erasure, remaining))
   }
 
   /** Describes what an operator must still do after an erasure, one sentence per step. */

@@ -26,6 +26,9 @@ export interface RetentionPauseStatus {
   readonly pauseCause?: RetentionPauseCause
 }
 
+/** @schemaName RetentionStatus */
+export interface RetentionReport extends RetentionStatus, RetentionPauseStatus {}
+
 /** Runs retention under the settled check, and reports and ends its pauses. */
 @Injectable()
 export class RetentionControl {
@@ -63,7 +66,7 @@ export class RetentionControl {
   }
 
   /** Returns null if retention is disabled. */
-  async status(): Promise<(RetentionStatus & RetentionPauseStatus) | null> {
+  async status(): Promise<RetentionReport | null> {
     const status = this.retention.status()
     return status && { ...status, ...(await this.readPause()) }
   }

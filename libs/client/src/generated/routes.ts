@@ -80,7 +80,7 @@ export const routes = {
   getVerifyPage: { method: 'get', path: '/verify.html', mediaTypes: ['text/html'] },
   eraseAccount: { method: 'post', path: '/v1/erasures', body: { except: ['dryRun'] }, field: 'rooms' },
   listErasures: { method: 'get', path: '/v1/erasures', field: 'items' },
-  getErasure: { method: 'get', path: '/v1/erasures/{erasureId}', field: 'erasureId' },
+  getErasure: { method: 'get', path: '/v1/erasures/{erasureId}', field: 'rooms' },
   placeLegalHold: { method: 'post', path: '/v1/legal-holds', body: { except: ['dryRun'] }, field: 'covers' },
   listLegalHolds: { method: 'get', path: '/v1/legal-holds', field: 'items' },
   releaseLegalHold: { method: 'post', path: '/v1/legal-holds/{holdId}/release', body: { except: [] }, field: 'holdId' },

@@ -1866,6 +1866,20 @@ export interface components {
       /** @description The revision of the last missing event, or null if the whole stream is gone and its length is unknown. */
       to: number | null
     }
+    RetentionStatus: {
+      days: number
+      /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
+      before: string
+      /** @description The number of rooms whose data has been removed since the service started. */
+      rooms: number
+      /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
+      paused?: string
+      /**
+       * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
+       * @enum {string}
+       */
+      pauseCause?: 'restored' | 'events-lost' | 'log-unchecked' | 'inbox-backlog' | 'rewrite-unfinished' | 'instance-silent' | 'clock-ahead'
+    }
     ReceivedCallback: {
       /** Format: date-time */
       at: string
@@ -1988,27 +2002,7 @@ export interface components {
         behind: number
       }
       /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
-      retention: {
-        days: number
-        /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
-        before: string
-        /** @description The number of rooms whose data has been removed since the service started. */
-        rooms: number
-        /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
-        paused?: string
-        /**
-         * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
-         * @enum {string}
-         */
-        pauseCause?:
-          | 'restored'
-          | 'events-lost'
-          | 'log-unchecked'
-          | 'inbox-backlog'
-          | 'rewrite-unfinished'
-          | 'instance-silent'
-          | 'clock-ahead'
-      } | null
+      retention: null | components['schemas']['RetentionStatus']
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
         unreportedChanges: components['schemas']['UnreportedChanges']
@@ -3180,8 +3174,6 @@ export interface components {
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
       blockers?: components['schemas']['ErasureBlocker'][]
       events: number
-      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
-      activeRoomsChanged?: number
       /** @enum {string} */
       status?: 'running' | 'done'
       requestedBy?: components['schemas']['Requester']
@@ -3204,12 +3196,6 @@ export interface components {
       /** @description The manual steps that remain after the erasure. */
       remaining: string[]
     }
-    /** @description The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
-    MentionCounts: {
-      total: number
-      /** @description The number of mentions that the erasure leaves in place. */
-      kept: number
-    }
     /** @description How far a running erasure has come. */
     ErasureProgress: {
       /**
@@ -3221,48 +3207,50 @@ export interface components {
       done: number | null
       total: number
     }
+    /** @description The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
+    MentionCounts: {
+      total: number
+      /** @description The number of mentions that the erasure leaves in place. */
+      kept: number
+    }
     ErasuresItem: {
-      erasureId: string
+      rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
+      progress?: components['schemas']['ErasureProgress']
+      requestedBy: components['schemas']['Requester']
+      /** Format: date-time */
+      requestedAt: string
+      /** @description Null if the person who requested the erasure has since been erased. */
+      reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      events: number
+      erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
       /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
       silentInstances?: components['schemas']['SilentInstance'][]
-      /** @description Null if the person who requested the erasure has since been erased. */
-      reason: string | null
-      requestedBy: components['schemas']['Requester']
-      /** Format: date-time */
-      requestedAt: string
-      rooms: number
-      events: number
-      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
-      activeRoomsChanged?: number
-      progress?: components['schemas']['ErasureProgress']
       remaining: string[]
     }
     Erasure: {
-      erasureId: string
+      rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
+      progress?: components['schemas']['ErasureProgress']
+      requestedBy: components['schemas']['Requester']
+      /** Format: date-time */
+      requestedAt: string
+      /** @description Null if the person who requested the erasure has since been erased. */
+      reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      events: number
+      erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
       /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
       silentInstances?: components['schemas']['SilentInstance'][]
-      /** @description Null if the person who requested the erasure has since been erased. */
-      reason: string | null
-      requestedBy: components['schemas']['Requester']
-      /** Format: date-time */
-      requestedAt: string
-      rooms: number
-      events: number
-      /** @description The number of active rooms whose current text changes. Omitted if there are none. */
-      activeRoomsChanged?: number
-      progress?: components['schemas']['ErasureProgress']
       remaining: string[]
     }
     /** @description The new hold. A dry run has only its subject and its extent. */
@@ -10033,16 +10021,16 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "erasureId": "erasureId",
+           *           "rooms": 1,
            *           "status": "running",
-           *           "reason": "Handed over for the evening",
            *           "requestedBy": {
            *             "kind": "apiKey",
            *             "id": "dashboard"
            *           },
            *           "requestedAt": "2026-03-26T17:29:16.000Z",
-           *           "rooms": 1,
+           *           "reason": "Handed over for the evening",
            *           "events": 1,
+           *           "erasureId": "erasureId",
            *           "remaining": [
            *             "remaining"
            *           ]
@@ -10173,16 +10161,16 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "erasureId": "erasureId",
+           *       "rooms": 1,
            *       "status": "running",
-           *       "reason": "Handed over for the evening",
            *       "requestedBy": {
            *         "kind": "apiKey",
            *         "id": "dashboard"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
-           *       "rooms": 1,
+           *       "reason": "Handed over for the evening",
            *       "events": 1,
+           *       "erasureId": "erasureId",
            *       "remaining": [
            *         "remaining"
            *       ]

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
-import { describeUndrainedInstance, type SilentInstance } from '../coverage/other-instances.js'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
@@ -224,41 +223,3 @@ export class ErasurePlanner {
     }
   }
 }
-
-/**
- * Tells the administrator how to handle the mentions of the account ID that an erasure left in text fields. The message never quotes those
- * fields, because they contain the account ID.
- */
-const describeKeptMentions = (mentions: MentionCounts | undefined): readonly string[] => {
-  if (!mentions || mentions.kept === 0) {
-    return []
-  }
-  const subject = mentions.kept === 1 ? '1 mention of the account is' : `${mentions.kept} mentions of the account are`
-  return [
-    `${subject} kept in room IDs or text, where a match may be a coincidence. Review the matches in a dry run. To replace them, erase the account with "mentions": "replace" (--mentions replace on the command line).`,
-  ]
-}
-
-/** Describes what an erasure leaves in the ledger itself, one sentence per manual step. */
-export const describeUnerasedData = ({
-  mentions,
-  holdIds = [],
-  activeRoomsChanged,
-  silentInstances = [],
-}: {
-  readonly silentInstances?: readonly SilentInstance[]
-  readonly mentions?: MentionCounts
-  readonly activeRoomsChanged?: number
-  readonly holdIds?: readonly string[]
-}): readonly string[] => [
-  ...describeKeptMentions(mentions),
-  ...(activeRoomsChanged
-    ? [
-        `The vendor still has the original text of ${activeRoomsChanged} active room(s), such as a room name. Change it there, or a later callback can record it again.`,
-      ]
-    : []),
-  ...silentInstances.map(describeUndrainedInstance),
-  ...holdIds.map(
-    (holdId) => `Some events were not erased, because legal hold ${holdId} came to cover them. Erase the account again after its release.`,
-  ),
-]

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import {
-  describeUnerasedData,
+  withRemainingSteps,
   type AccountErasureService,
   type ErasurePreview,
   type ErasureRequest,
@@ -28,8 +28,8 @@ interface ErasureDetails {
  * account, anything that blocks the erasure, and the manual steps.
  * @schemaName ErasureAnswer
  */
-export type ErasureResult = Omit<ErasurePreview, 'mentions'> &
-  Partial<Omit<RecordedErasure, 'mentions' | 'rooms' | 'events'>> &
+export type ErasureResult = Omit<ErasurePreview, 'mentions' | 'activeRoomsChanged'> &
+  Partial<Omit<RecordedErasure, keyof ErasurePreview>> &
   ErasureDetails
 
 export class EraseAccountCommand extends Command<ErasureResult | ApiErrorResult> {
@@ -60,6 +60,6 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand>
     if ('refused' in result) {
       return result
     }
-    return { ...result, remaining: [...(await this.erasureService.remainingSteps(isDryRun)), ...describeUnerasedData(result)] }
+    return withRemainingSteps(result, await this.erasureService.remainingSteps(isDryRun))
   }
 }
