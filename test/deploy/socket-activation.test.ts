@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { setImmediate as nextIteration } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { startCaddy } from '../support/caddy.js'
 import { startExternalProgram } from '../support/documented-programs.js'
@@ -121,6 +122,22 @@ withRequiredPrograms(['nginx', 'python3'], 'nginx', () => {
     await service.start()
 
     await expect.poll(service.countMissedRooms, polling).toBe(0)
+  })
+
+  it('passes on a callback whose sender left while nginx was stalled', async () => {
+    const service = await startReceiver()
+    onTestFinished(service.close)
+    const nginx = await startNginx(Number(new URL(service.url).port))
+    const workerPid = Number(/start worker process (\d+)/.exec(nginx.log())![1])
+    // The callback reuses this connection, so it needs no handshake.
+    await nginx.send('/metrics')
+    await nextIteration()
+
+    process.kill(workerPid, 'SIGSTOP')
+    expect(await nginx.send('/callbacks/live', { body: {}, timeoutMs: 100 })).toBe('no response')
+    process.kill(workerPid, 'SIGCONT')
+
+    await expect.poll(() => service.deliveries, polling).toHaveLength(1)
   })
 
   it("keeps the path secret out of nginx's logs while the port is closed", async () => {

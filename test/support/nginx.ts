@@ -31,7 +31,7 @@ export const startNginx = async (servicePort: number): Promise<TlsProxy> => {
     certificate.remove()
     await rm(directory, { recursive: true })
   })
-  await expect.poll(() => nginx.output(), { timeout: 60_000 }).toContain('start worker process')
+  await expect.poll(() => nginx.output(), { timeout: 60_000 }).toMatch(/start worker process \d+/)
   return {
     log: () => nginx.output() + readFileSync(join(directory, 'access.log'), 'utf8'),
     send: createProxyClient(`https://${address}`, certificate.cert),

@@ -1,9 +1,17 @@
 import { execFileSync } from 'node:child_process'
-import type { AddressInfo } from 'node:net'
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import Fastify from 'fastify'
 import { expect, it } from 'vitest'
+import { duplicateSocket } from '../src/startup/duplicate-socket.js'
 import { listen } from '../src/startup/listen.js'
+
+/** `execFileSync` blocks the event loop, so all connections are waiting in the kernel when the loop resumes. */
+const connectWhileBlocked = (port: number, count: number): void => {
+  const script = `for (let n = 0; n < ${count}; n++) require('node:net').connect(${port}, '127.0.0.1', function () { this.destroy() })`
+  execFileSync(process.execPath, ['--eval', script])
+}
 
 it.runIf(process.platform === 'linux')('accepts a burst of connections within a few event loop iterations', async () => {
   const fastify = Fastify({ forceCloseConnections: true })
@@ -12,9 +20,7 @@ it.runIf(process.platform === 'linux')('accepts a burst of connections within a 
   let acceptedCount = 0
   fastify.server.on('connection', () => (acceptedCount += 1))
 
-  // `execFileSync` blocks the event loop, so all connections are waiting in the kernel when the loop resumes.
-  const connectScript = `for (let n = 0; n < 60; n++) require('node:net').connect(${port}, '127.0.0.1', function () { this.destroy() })`
-  execFileSync(process.execPath, ['--eval', connectScript])
+  connectWhileBlocked(port, 60)
   for (let iteration = 0; iteration < 15; iteration += 1) {
     await nextIteration()
   }
@@ -22,4 +28,21 @@ it.runIf(process.platform === 'linux')('accepts a burst of connections within a 
   await Promise.all([fastify.close(), closeExtraSockets()])
 
   expect(acceptedInTime).toBe(60)
+})
+
+it.runIf(process.platform === 'linux')('accepts a burst from one queue in one iteration through duplicates of its socket', async () => {
+  const original = createServer().listen(0, '127.0.0.1')
+  await once(original, 'listening')
+  const { port } = original.address() as AddressInfo
+  const handles = await duplicateSocket(original['_handle'].fd, 30)
+  original.close()
+  const connections = []
+  const servers = handles.map((handle) => createServer((connection) => connections.push(connection.destroy())).listen(handle))
+
+  connectWhileBlocked(port, 30)
+  await nextIteration()
+  await nextIteration()
+  servers.forEach((server) => server.close())
+
+  expect(connections).toHaveLength(30)
 })

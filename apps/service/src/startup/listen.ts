@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
 import { assertFreePort, probeListenAddress, SettingsError } from '#platform/settings'
+import { duplicateSocket } from './duplicate-socket.js'
 
 /** The maximum number of pending connections per socket. When the queue is full, clients wait for seconds or are refused. */
 const backlog = 4096
@@ -40,9 +41,11 @@ export const listen = async (app: FastifyInstance, port: number, host: string): 
  */
 export const listenOnInheritedSockets = async (app: FastifyInstance, descriptors: readonly number[]): Promise<() => Promise<void>> => {
   await app.ready()
-  const sockets = descriptors.map((_, index) => (index === 0 ? app.server : createExtraSocket(app)))
+  const duplicates = await Promise.all(descriptors.map((fd) => duplicateSocket(fd, socketCount - 1)))
+  const handles = [...descriptors.map((fd) => ({ fd })), ...duplicates.flat()]
+  const sockets = handles.map((_, index) => (index === 0 ? app.server : createExtraSocket(app)))
   // With a descriptor, Node ignores a backlog in the options and shortens the queue to 511.
-  await Promise.allSettled(sockets.map((socket, index) => once(socket.listen({ fd: descriptors[index] }, backlog), 'listening')))
+  await Promise.allSettled(sockets.map((socket, index) => once(socket.listen(handles[index], backlog), 'listening')))
   if (!sockets.every((socket) => (socket.address() as AddressInfo | null)?.port)) {
     await closeSockets(sockets)
     throw new SettingsError([{ variable: 'LISTEN_FDS', message: 'must pass TCP sockets. Use ListenStream=ADDRESS:PORT and Accept=no' }])
