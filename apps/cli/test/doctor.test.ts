@@ -89,7 +89,9 @@ describe('room-ledger doctor', () => {
       'REQUIRE_REASON',
       'LIVE_CALLBACK_ALLOWED_IPS',
     ]
-    expect(notes!.map((line) => /^note {2}production {4}(\w+)/.exec(line)?.[1])).toEqual([
+    const [backupNote, ...settingNotes] = notes!
+    expect(backupNote).toMatch(/^note {2}production {4}No backup/)
+    expect(settingNotes.map((line) => /^note {2}production {4}(\w+)/.exec(line)?.[1])).toEqual([
       ...recommendedSettings,
       'PUBLIC_URL',
       'TRUSTED_PROXIES',

@@ -30,3 +30,4 @@ export {
 export { lacksUtcOffset, toRfc3339, toUnixMs } from './translate/time.js'
 export { findTimeWarning, type TimeWarning } from './callbacks/time-warning.js'
 export * from './wire/index.js'
+export { vendorUrlsByRegion } from './client/regions.js'

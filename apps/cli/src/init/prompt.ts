@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { UserError } from '../run-command.js'
 
-/** Asks questions on the terminal. They go to standard error, so that standard output can be redirected. */
+/** Asks questions on the terminal. */
 export class Prompt implements Disposable {
   #isMuted = false
   readonly #readline = createInterface({
@@ -10,7 +10,7 @@ export class Prompt implements Disposable {
     output: new Writable({
       write: (chunk: Buffer, _encoding, done) => {
         if (!this.#isMuted) {
-          process.stderr.write(chunk)
+          this.output.write(chunk)
         }
         done()
       },
@@ -21,6 +21,9 @@ export class Prompt implements Disposable {
   /** Unlike `question`, the iterator keeps the lines that are pasted ahead of their question. */
   readonly #lines = this.#readline[Symbol.asyncIterator]()
 
+  /** @param output Receives the questions and the user's own typing. It is not escaped, because line editing needs control characters. */
+  constructor(private readonly output: NodeJS.WritableStream) {}
+
   /** @throws UserError after Ctrl+C or Ctrl+D */
   async ask(question: string, { isSecret = false } = {}): Promise<string> {
     this.#readline.setPrompt(`${question}: `)
@@ -29,7 +32,7 @@ export class Prompt implements Disposable {
     this.#isMuted = isSecret
     const { done, value } = await this.#lines.next()
     if (isSecret || done) {
-      process.stderr.write('\n')
+      this.output.write('\n')
     }
     if (done) {
       throw new UserError('Canceled. Nothing was written.')

@@ -1,3 +1,4 @@
+import { vendorUrlsByRegion } from '#live-engine'
 import { createSettingsReader, readSettings, type Environment } from '#platform/settings'
 import { printError, UserError } from '../run-command.js'
 import { Prompt } from './prompt.js'
@@ -12,12 +13,6 @@ export interface AnswerOptions {
   readonly dataDir?: string
 }
 
-const vendorUrlsByRegion = new Map([
-  ['china', 'https://console.tim.qq.com'],
-  ['singapore', 'https://adminapisgp.im.qcloud.com'],
-  ['usa', 'https://adminapiusa.im.qcloud.com'],
-  ['jakarta', 'https://adminapiidn.im.qcloud.com'],
-])
 const vendorChoices = `${[...vendorUrlsByRegion.keys()].join(', ')}, or an API URL`
 
 interface Field {
@@ -104,7 +99,7 @@ export const readAnswers = async (options: AnswerOptions, defaults: Environment)
 }
 
 const askUntilValid = async (fields: readonly Field[], knownAnswers: Environment): Promise<Environment> => {
-  using prompt = new Prompt()
+  using prompt = new Prompt(process.stderr)
   const answers = { ...knownAnswers }
   for (const { variable, question, isSecret = false } of fields) {
     for (;;) {
