@@ -1,4 +1,5 @@
 import { StoreUnavailableError, type EventStore } from '#store'
+import { roomMovesStream } from '../../libs/ledger/src/history-marks.js'
 
 export interface WriteFault {
   /** The write that fails, counted from 1. */
@@ -27,7 +28,8 @@ export const withWriteFault = (store: EventStore, { write, when, isPersistent = 
     }
   const faultyStore: EventStore = {
     ...store,
-    append: wrap(store.append),
+    // Only the first job of a ledger writes this mark, so counting it would make the numbers depend on earlier jobs.
+    append: (stream, ...args) => (stream === roomMovesStream ? store.append : wrap(store.append))(stream, ...args),
     rewrite: wrap(store.rewrite!),
     ...(store.compact && { compact: wrap(store.compact) }),
   }

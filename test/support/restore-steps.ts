@@ -9,8 +9,8 @@ import { createWorld, eventually } from './world.js'
 const dayMs = 86_400_000
 
 /** Starts a service for one test, with helpers that record history, make decisions, back up, and restore. */
-export const startRestorableWorld = async () => {
-  const world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1', RECONCILE_RATE: '0' }, { now: () => Date.now() })
+export const startRestorableWorld = async (engine?: 'eventstoredb') => {
+  const world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1', RECONCILE_RATE: '0' }, { now: () => Date.now() }, engine)
   const backups = mkdtempSync(join(tmpdir(), 'room-ledger-backups-'))
   onTestFinished(async () => {
     await world.close()

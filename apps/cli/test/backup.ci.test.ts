@@ -123,6 +123,7 @@ describe('the CLI, when backing up or restoring a ledger', () => {
     expect(readdirSync(pathTo('data')).toSorted()).toEqual([
       'audit-key.pem',
       'inbox.db-lock',
+      'instance.json',
       'last-backup',
       'notes.txt',
       'room-ledger.db',

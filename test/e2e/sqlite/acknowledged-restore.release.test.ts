@@ -176,6 +176,6 @@ describe('room-ledger restore --reason', () => {
     const { world, restore } = await setUp()
     const { erasureId } = (await world.api('post', '/v1/erasures').send({ account: 'anna', reason: 'request 7' }).expect(202)).body
 
-    expect(await restore()).toMatch(new RegExp(`lacks 1 erasure[^]*${erasureId} .* request 7`))
+    expect(await restore()).toMatch(new RegExp(`backup lacks:[^]*${erasureId}, .* request 7`))
   })
 })

@@ -1,0 +1,20 @@
+import { ssrRenderAttrs } from 'vue/server-renderer'
+import { useSSRContext } from 'vue'
+import { _ as _export_sfc } from './plugin-vue_export-helper.1tPrXgE0.js'
+const __pageData = JSON.parse(
+  '{"title":"001: Node 24 as a dev dependency, TypeScript 7, and ES modules","description":"","frontmatter":{},"headers":[],"relativePath":"adr/001-node-24-from-npm.md","filePath":"adr/001-node-24-from-npm.md"}',
+)
+const _sfc_main = { name: 'adr/001-node-24-from-npm.md' }
+function _sfc_ssrRender(_ctx, _push, _parent, _attrs, $props, $setup, $data, $options) {
+  _push(
+    `<div${ssrRenderAttrs(_attrs)}><h1 id="_001-node-24-as-a-dev-dependency-typescript-7-and-es-modules" tabindex="-1">001: Node 24 as a dev dependency, TypeScript 7, and ES modules <a class="header-anchor" href="#_001-node-24-as-a-dev-dependency-typescript-7-and-es-modules" aria-label="Permalink to &quot;001: Node 24 as a dev dependency, TypeScript 7, and ES modules&quot;">​</a></h1><p><strong>Status:</strong> accepted</p><h2 id="context" tabindex="-1">Context <a class="header-anchor" href="#context" aria-label="Permalink to &quot;Context&quot;">​</a></h2><p>The embedded store uses Node&#39;s built-in <code>node:sqlite</code>, which is stable enough in Node 24 and later. People who try the project often have an older Node version. A native SQLite package would need a compiler or a prebuilt binary on each of their machines.</p><h2 id="decision" tabindex="-1">Decision <a class="header-anchor" href="#decision" aria-label="Permalink to &quot;Decision&quot;">​</a></h2><p>The <code>node@24</code> package from npm is a dev dependency, so every npm script runs on Node 24. It is the only package whose install script is approved (<code>allowScripts</code>).</p><p>TypeScript 7 type-checks and builds the code. TypeScript 6 is also installed, for tools that need the compiler API, such as the import checker. All code uses ES modules, as Nest 12 does.</p><p>An installed package has no dev dependencies. <code>bin/room-ledger.js</code> therefore runs on Node 20 or later, and downloads Node 24 through npm if it needs to. Making Node a regular dependency would add 130 MB for every user, and its <code>node</code> binary would replace the user&#39;s own in their npm scripts.</p><p>HTTP requests use undici 7, the version that Node 24 bundles, because <code>room-ledger/live-engine</code> must also run on Node 20.</p><p>Libraries are imported through package imports such as <code>#room</code>. The <code>source</code> condition resolves them to the TypeScript files for tools and tests, and everything else resolves to <code>dist</code>. No path aliases need rewriting, and tests run the source as written.</p><p>The service limits its heap with two V8 flags, because they reduce peak memory by about a quarter. Each row shows two runs of 20,000 callbacks to 10,000 rooms over 32 connections, on SQLite with two cores. The differences in CPU time were within the noise.</p><table tabindex="0"><thead><tr><th>Flags</th><th>Peak resident memory</th></tr></thead><tbody><tr><td>none</td><td>407 MB, 412 MB</td></tr><tr><td><code>--max-semi-space-size=8</code></td><td>332 MB, 325 MB</td></tr><tr><td><code>--max-semi-space-size=8 --max-old-space-size=1536</code></td><td>296 MB, 309 MB</td></tr></tbody></table><h2 id="consequences" tabindex="-1">Consequences <a class="header-anchor" href="#consequences" aria-label="Permalink to &quot;Consequences&quot;">​</a></h2><p><code>npm ci</code> has to download Node. Production images include their own Node 24 and do not install dev dependencies.</p></div>`,
+  )
+}
+const _sfc_setup = _sfc_main.setup
+_sfc_main.setup = (props, ctx) => {
+  const ssrContext = useSSRContext()
+  ;(ssrContext.modules || (ssrContext.modules = /* @__PURE__ */ new Set())).add('adr/001-node-24-from-npm.md')
+  return _sfc_setup ? _sfc_setup(props, ctx) : void 0
+}
+const _001Node24FromNpm = /* @__PURE__ */ _export_sfc(_sfc_main, [['ssrRender', _sfc_ssrRender]])
+export { __pageData, _001Node24FromNpm as default }

@@ -1,0 +1,20 @@
+import { ssrRenderAttrs } from 'vue/server-renderer'
+import { useSSRContext } from 'vue'
+import { _ as _export_sfc } from './plugin-vue_export-helper.1tPrXgE0.js'
+const __pageData = JSON.parse(
+  '{"title":"010: The feed has no per-reader queues, and cursors identify events","description":"","frontmatter":{},"headers":[],"relativePath":"adr/010-a-feed-without-queues.md","filePath":"adr/010-a-feed-without-queues.md"}',
+)
+const _sfc_main = { name: 'adr/010-a-feed-without-queues.md' }
+function _sfc_ssrRender(_ctx, _push, _parent, _attrs, $props, $setup, $data, $options) {
+  _push(
+    `<div${ssrRenderAttrs(_attrs)}><h1 id="_010-the-feed-has-no-per-reader-queues-and-cursors-identify-events" tabindex="-1">010: The feed has no per-reader queues, and cursors identify events <a class="header-anchor" href="#_010-the-feed-has-no-per-reader-queues-and-cursors-identify-events" aria-label="Permalink to &quot;010: The feed has no per-reader queues, and cursors identify events&quot;">​</a></h1><p><strong>Status:</strong> accepted</p><h2 id="context" tabindex="-1">Context <a class="header-anchor" href="#context" aria-label="Permalink to &quot;Context&quot;">​</a></h2><p>Analytics services must not miss an event, and must not be able to slow the ledger down.</p><h2 id="decision" tabindex="-1">Decision <a class="header-anchor" href="#decision" aria-label="Permalink to &quot;Decision&quot;">​</a></h2><ul><li><strong>Readers pull.</strong> A reader&#39;s only state is its position in the log. Near the end of the log, it reads from a ring buffer of 10,000 events or 16 MiB, which one store reader fills for everyone. A reader that is further behind reads from the store itself, at most 256 events or 256 KiB at a time. A queue per subscriber would need a limit, and an overflow would have to fall back to reading the store anyway.</li><li><strong>Serialized output is shared.</strong> Readers with the same filter and position receive the same bytes, so a thousand subscribers cost a thousand writes but only one serialization. Readers are woken in rounds, and each round is followed by a pause as long as the round itself. Under load, readers get larger batches instead of using more CPU time.</li><li><strong>A client that reads nothing for 30 s is disconnected.</strong> Every event includes the cursor to resume from.</li><li><strong>A cursor identifies an event</strong> by its room, revision, and recording time. A store position would be meaningless after a migration, and an event&#39;s ID changes when it is erased. The room ID is encrypted with a key derived from the ledger&#39;s first event, because an erasure cannot reach the cursors that clients have saved. The service detects a cursor from another ledger, or for an event that a restored backup lacks, instead of silently skipping events.</li><li><strong>Events are in recording order.</strong> <code>time</code> is when the event happened by the vendor&#39;s clock, so it is not monotonic.</li><li><strong><code>life</code> is stored with the fact</strong>, as it was known at recording time. Computing it on read would require the room&#39;s whole stream.</li><li><strong><code>dataschema</code> starts with <code>PUBLIC_URL</code>.</strong> CloudEvents requires an absolute URI, and strict clients reject anything else. The value is built when the event is read, so it stays correct if the service moves.</li></ul><h2 id="consequences" tabindex="-1">Consequences <a class="header-anchor" href="#consequences" aria-label="Permalink to &quot;Consequences&quot;">​</a></h2><p>A late fact can renumber lives after their events were delivered. The room and its owner trail always show the current numbers.</p></div>`,
+  )
+}
+const _sfc_setup = _sfc_main.setup
+_sfc_main.setup = (props, ctx) => {
+  const ssrContext = useSSRContext()
+  ;(ssrContext.modules || (ssrContext.modules = /* @__PURE__ */ new Set())).add('adr/010-a-feed-without-queues.md')
+  return _sfc_setup ? _sfc_setup(props, ctx) : void 0
+}
+const _010AFeedWithoutQueues = /* @__PURE__ */ _export_sfc(_sfc_main, [['ssrRender', _sfc_ssrRender]])
+export { __pageData, _010AFeedWithoutQueues as default }

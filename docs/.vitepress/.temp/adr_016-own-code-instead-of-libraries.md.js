@@ -1,0 +1,20 @@
+import { ssrRenderAttrs } from 'vue/server-renderer'
+import { useSSRContext } from 'vue'
+import { _ as _export_sfc } from './plugin-vue_export-helper.1tPrXgE0.js'
+const __pageData = JSON.parse(
+  '{"title":"016: Where we use our own code instead of a library","description":"","frontmatter":{},"headers":[],"relativePath":"adr/016-own-code-instead-of-libraries.md","filePath":"adr/016-own-code-instead-of-libraries.md"}',
+)
+const _sfc_main = { name: 'adr/016-own-code-instead-of-libraries.md' }
+function _sfc_ssrRender(_ctx, _push, _parent, _attrs, $props, $setup, $data, $options) {
+  _push(
+    `<div${ssrRenderAttrs(_attrs)}><h1 id="_016-where-we-use-our-own-code-instead-of-a-library" tabindex="-1">016: Where we use our own code instead of a library <a class="header-anchor" href="#_016-where-we-use-our-own-code-instead-of-a-library" aria-label="Permalink to &quot;016: Where we use our own code instead of a library&quot;">​</a></h1><p><strong>Status:</strong> accepted</p><h2 id="context" tabindex="-1">Context <a class="header-anchor" href="#context" aria-label="Permalink to &quot;Context&quot;">​</a></h2><p>We prefer a well-maintained library to our own code, even if the library is slower. This record lists the general-purpose code that we maintain anyway, and why.</p><h2 id="decision" tabindex="-1">Decision <a class="header-anchor" href="#decision" aria-label="Permalink to &quot;Decision&quot;">​</a></h2><ul><li><strong>Settings</strong> (<code>libs/platform/src/settings</code>). Most rules involve several variables or a file, such as which vendor goes with which store, or who can read a key. <code>envalid</code> or <code>zod</code> would replace only the small <code>settings-reader.ts</code>, and we would still have to write every message that names a variable and its fix.</li><li><strong>Limits on requests in flight</strong> (<code>ConcurrencyLimiter</code> in <code>libs/async</code>). <code>@fastify/under-pressure</code> rejects every request while the event loop lags, but callbacks and <code>/health/live</code> must still be served then.</li><li><strong>Backoff</strong> (<code>backoffDelay</code> in <code>libs/async</code>). <code>p-retry</code> reruns a function from the start. Most of our loops resume where they stopped, and reset the delay after each success.</li><li><strong>Periodic tasks</strong> (<code>PeriodicTask</code> in <code>libs/async</code>). The libraries do not depend on Nest, so they cannot use <code>@nestjs/schedule</code>.</li><li><strong>Encrypted cookies</strong> (<code>libs/platform/src/auth/sealed-cookie.ts</code>), a thin wrapper around AES-GCM from <code>node:crypto</code>. <code>EncryptJWT</code> from <code>jose</code> cannot read the cookies of released versions, so switching would either sign everyone out or require both formats. It is also asynchronous, and <code>jose</code> is loaded only when OIDC is configured.</li><li><strong>Reading ZIP files</strong> (<code>libs/audit/src/export/verify/zip.ts</code>). The service writes them with <code>zip.js</code>, but an auditor must be able to read the whole verifier, and that library would add thousands of lines to it. The platform&#39;s <code>DecompressionStream</code> does the decompression.</li><li><strong>Rate limiting, retries, and the circuit breaker for vendor calls.</strong> See <a href="./009-command-preconditions.html">ADR 009</a>.</li></ul><h2 id="consequences" tabindex="-1">Consequences <a class="header-anchor" href="#consequences" aria-label="Permalink to &quot;Consequences&quot;">​</a></h2><p>Each of these has exactly one implementation. If a library replaces one, it must replace it everywhere.</p></div>`,
+  )
+}
+const _sfc_setup = _sfc_main.setup
+_sfc_main.setup = (props, ctx) => {
+  const ssrContext = useSSRContext()
+  ;(ssrContext.modules || (ssrContext.modules = /* @__PURE__ */ new Set())).add('adr/016-own-code-instead-of-libraries.md')
+  return _sfc_setup ? _sfc_setup(props, ctx) : void 0
+}
+const _016OwnCodeInsteadOfLibraries = /* @__PURE__ */ _export_sfc(_sfc_main, [['ssrRender', _sfc_ssrRender]])
+export { __pageData, _016OwnCodeInsteadOfLibraries as default }

@@ -1,0 +1,20 @@
+import { ssrRenderAttrs } from 'vue/server-renderer'
+import { useSSRContext } from 'vue'
+import { _ as _export_sfc } from './plugin-vue_export-helper.1tPrXgE0.js'
+const __pageData = JSON.parse(
+  '{"title":"023: Accepting callbacks while the service is overloaded","description":"","frontmatter":{},"headers":[],"relativePath":"adr/023-accepting-callbacks-under-load.md","filePath":"adr/023-accepting-callbacks-under-load.md"}',
+)
+const _sfc_main = { name: 'adr/023-accepting-callbacks-under-load.md' }
+function _sfc_ssrRender(_ctx, _push, _parent, _attrs, $props, $setup, $data, $options) {
+  _push(
+    `<div${ssrRenderAttrs(_attrs)}><h1 id="_023-accepting-callbacks-while-the-service-is-overloaded" tabindex="-1">023: Accepting callbacks while the service is overloaded <a class="header-anchor" href="#_023-accepting-callbacks-while-the-service-is-overloaded" aria-label="Permalink to &quot;023: Accepting callbacks while the service is overloaded&quot;">​</a></h1><p><strong>Status:</strong> accepted</p><h2 id="context" tabindex="-1">Context <a class="header-anchor" href="#context" aria-label="Permalink to &quot;Context&quot;">​</a></h2><p>The vendor does not promise to retry a callback. It documents a timeout of 2 s for the gift hook and for its Chat product, and we assume the same for room callbacks. A client that floods the API can therefore cause data loss without causing a single error. We avoid tuning that depends on how Node works internally, unless it gains at least 10% and a test guards it.</p><h2 id="decision" tabindex="-1">Decision <a class="header-anchor" href="#decision" aria-label="Permalink to &quot;Decision&quot;">​</a></h2><p>Three mechanisms depend on Node&#39;s internals:</p><ul><li><strong>The service listens on 64 sockets that share one port</strong>, where the system supports it. Node accepts one connection per socket in each event loop iteration, and iterations are slow under load. <code>apps/service/test/listen.test.ts</code> guards this.</li><li><strong>A fair scheduler starts only a few API requests per iteration</strong>, alternating between clients. Callbacks and the liveness check bypass it. <code>test/e2e/http/order-of-service.test.ts</code> guards this.</li><li><strong><code>libs/platform/src/http/connections.ts</code> allows one request in flight per connection.</strong> Node has no option for this, so the code replaces the socket&#39;s <code>data</code> listener and overrides <code>destroySoon</code>. <code>test/e2e/http/pipelining.ci.test.ts</code> guards this.</li></ul><p>The siege test (<code>test/chaos/sqlite/siege.load.test.ts</code>, 200 abusive connections for 10 s) measures the first two. Each row is one run on two shared cores:</p><table tabindex="0"><thead><tr><th>Listening sockets</th><th>Fair scheduler</th><th>p99 of callbacks</th></tr></thead><tbody><tr><td>64</td><td>yes</td><td>0.3 s</td></tr><tr><td>64</td><td>no</td><td>1.1 s</td></tr><tr><td>1</td><td>yes</td><td>8.8 s</td></tr><tr><td>1</td><td>no</td><td>10.5 s</td></tr></tbody></table><h2 id="consequences" tabindex="-1">Consequences <a class="header-anchor" href="#consequences" aria-label="Permalink to &quot;Consequences&quot;">​</a></h2><p>Run the siege test after each major Node upgrade, and read its latency figures. It asserts only that nothing is lost and that memory stays bounded, because latency depends on the machine.</p><p>With systemd&#39;s socket activation, the service has only the one socket that it inherits. A flood then delays callbacks as in the third row. They wait in the kernel&#39;s queue and are recorded late, but the vendor blocks a gift that waits for more than 2 s.</p></div>`,
+  )
+}
+const _sfc_setup = _sfc_main.setup
+_sfc_main.setup = (props, ctx) => {
+  const ssrContext = useSSRContext()
+  ;(ssrContext.modules || (ssrContext.modules = /* @__PURE__ */ new Set())).add('adr/023-accepting-callbacks-under-load.md')
+  return _sfc_setup ? _sfc_setup(props, ctx) : void 0
+}
+const _023AcceptingCallbacksUnderLoad = /* @__PURE__ */ _export_sfc(_sfc_main, [['ssrRender', _sfc_ssrRender]])
+export { __pageData, _023AcceptingCallbacksUnderLoad as default }

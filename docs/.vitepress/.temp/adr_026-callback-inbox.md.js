@@ -1,0 +1,20 @@
+import { ssrRenderAttrs } from 'vue/server-renderer'
+import { useSSRContext } from 'vue'
+import { _ as _export_sfc } from './plugin-vue_export-helper.1tPrXgE0.js'
+const __pageData = JSON.parse(
+  '{"title":"026: An inbox for callbacks that the store cannot take","description":"","frontmatter":{},"headers":[],"relativePath":"adr/026-callback-inbox.md","filePath":"adr/026-callback-inbox.md"}',
+)
+const _sfc_main = { name: 'adr/026-callback-inbox.md' }
+function _sfc_ssrRender(_ctx, _push, _parent, _attrs, $props, $setup, $data, $options) {
+  _push(
+    `<div${ssrRenderAttrs(_attrs)}><h1 id="_026-an-inbox-for-callbacks-that-the-store-cannot-take" tabindex="-1">026: An inbox for callbacks that the store cannot take <a class="header-anchor" href="#_026-an-inbox-for-callbacks-that-the-store-cannot-take" aria-label="Permalink to &quot;026: An inbox for callbacks that the store cannot take&quot;">​</a></h1><p><strong>Status:</strong> accepted</p><h2 id="context" tabindex="-1">Context <a class="header-anchor" href="#context" aria-label="Permalink to &quot;Context&quot;">​</a></h2><p>The vendor does not promise to retry, and we assume that it waits only 2 s. A 503 or a closed port is therefore a permanent hole in the audit trail.</p><h2 id="decision" tabindex="-1">Decision <a class="header-anchor" href="#decision" aria-label="Permalink to &quot;Decision&quot;">​</a></h2><p>A callback that the store has not taken within 1 s goes to a SQLite file in <code>DATA_DIR</code>, and later passes through the same pipeline as any other callback. Sending every callback through that file would cost a second sync and end read-your-writes. A broker or a separate receiver would be another service to deploy, with restarts of its own.</p><ul><li><strong>The port belongs to a small Fastify application</strong> with the routes that need no store. It passes requests to the Nest application while that is running. Startup, shutdown, and <code>--inbox-only</code> are thus the same state.</li><li><strong>New callbacks queue behind a backlog.</strong> If they overtook it, the backlog&#39;s facts would be marked as late and forwarded out of order.</li><li><strong>On SQLite, the timeout is 200 ms while a stream is locked or the room index is catching up.</strong> A lock can last seconds, and so can loading many long rooms without their snapshots.</li><li><strong>A drain keeps the exact order for 300 callbacks or 5 s, and then only each room&#39;s order.</strong> One global order costs a sync per callback.</li><li><strong>Deterministic event IDs make it safe to repeat an append.</strong> EventStoreDB does not look up IDs, so a kept callback is searched in the event index and in the unindexed end of its stream. For a before-hook, the search also stops five minutes before its receipt.</li><li><strong>The file uses a rollback journal and <code>secure_delete</code>, and is deleted when it is empty.</strong> A write-ahead log would keep drained callbacks.</li><li><strong>At shutdown, the port closes after the API but before the store.</strong> A later callback would be stranded on an instance that may never start again, while a refused connection lets the proxy hold it or choose another instance.</li></ul><h2 id="consequences" tabindex="-1">Consequences <a class="header-anchor" href="#consequences" aria-label="Permalink to &quot;Consequences&quot;">​</a></h2><p>Every instance needs a persistent volume. Reconciliation waits only for its own instance&#39;s backlog, so another instance may reconcile a change whose callback is still waiting. The callback is then recorded as a late fact.</p></div>`,
+  )
+}
+const _sfc_setup = _sfc_main.setup
+_sfc_main.setup = (props, ctx) => {
+  const ssrContext = useSSRContext()
+  ;(ssrContext.modules || (ssrContext.modules = /* @__PURE__ */ new Set())).add('adr/026-callback-inbox.md')
+  return _sfc_setup ? _sfc_setup(props, ctx) : void 0
+}
+const _026CallbackInbox = /* @__PURE__ */ _export_sfc(_sfc_main, [['ssrRender', _sfc_ssrRender]])
+export { __pageData, _026CallbackInbox as default }
