@@ -61,10 +61,13 @@ export const createEventCollectorFactory = (store: EventStore, cursors: CursorRe
         // Note where the buffer ends before reading the store. If the read reaches the end of the log, the cursor can safely advance at
         // least to that point.
         const bufferEnd = buffer.last()
+        // Skip what the subscription has scanned. On a shared server, that can be very many events of other applications.
+        const canSkip = filter.roomId === undefined && from.position >= bufferEnd.position && from.position < buffer.scannedUpTo
+        const start = canSkip ? { position: buffer.scannedUpTo } : from
         let encodeCursor: ((event: RecordedEvent) => string) | undefined
         let lastEvent: RecordedEvent | undefined
         let scanned = 0
-        for await (const event of await readUnfilteredEventsAfter(store, from, filter, maxScanned)) {
+        for await (const event of await readUnfilteredEventsAfter(store, start, filter, maxScanned)) {
           // Load the cursor encoder only after an event has been read. The encoder depends on the ledger's first event, which may have
           // been written a moment ago.
           encodeCursor ??= await cursors.getEncoder()

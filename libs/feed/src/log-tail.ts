@@ -62,8 +62,9 @@ export const createLogTail = (
     return createRingBuffer(end.ok ? end.place : feedStart, maxEntries)
   }
   const fillBuffer = async (target: RingBuffer, signal: AbortSignal): Promise<void> => {
-    for await (const { events } of store.follow({ after: target.last().position, prefixes: perRoomStreamPrefixes, signal })) {
+    for await (const { events, position } of store.follow({ after: target.last().position, prefixes: perRoomStreamPrefixes, signal })) {
       if (events.length === 0) {
+        target.scannedUpTo = position
         continue
       }
       const encodeCursor = await cursors.getEncoder()
@@ -73,6 +74,7 @@ export const createLogTail = (
         const weight = metadataBytes + JSON.stringify(event.data).length
         target.add({ event: { ...event, metadata }, position: event.position, cursor: encodeCursor(event), weight })
       }
+      target.scannedUpTo = position
       scheduleWake()
     }
   }

@@ -29,6 +29,8 @@ export const createRingBuffer = (from: FeedLocation, maxEntries: number) => {
   }
 
   return {
+    /** The subscription found no room event between the last entry and this log position. */
+    scannedUpTo: -1n,
     add: (entry: BufferedEvent): void => {
       entries.push(entry)
       weight += entry.weight
