@@ -4,8 +4,7 @@
 #   docker compose --profile cluster up --wait proxy  three EventStoreDB nodes with TLS, and two services behind a proxy
 #   docker compose --profile monitoring up --wait     the first setup, plus Prometheus and Grafana
 #
-# Room Ledger has not been tested on the default server image, KurrentDB 26, which is built for AMD64. To use the tested 24.10 series,
-# see docker-compose.eventstoredb-24.yml.
+# The default server image, KurrentDB 26, is built for AMD64. To use EventStoreDB 24.10, see docker-compose.eventstoredb-24.yml.
 #
 # ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
 # docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.
