@@ -115,7 +115,7 @@ export const auditTexts = {
       'GET /v1/audit/evidence': ['Downloaded evidence', '下载了证据包'],
       'POST /v1/retention/resume': ['Resumed retention', '恢复了到期数据清理'],
       'GET /v1/legal-holds': ['Listed legal holds', '查看了法律保全'],
-      'POST /v1/legal-holds': ['Placed a legal hold', '设置了法律保全'],
+      'POST /v1/legal-holds': ['Placed or previewed a legal hold', '设置或预览了法律保全'],
       'POST /v1/legal-holds/{holdId}/release': ['Released a legal hold', '解除了法律保全'],
       'GET /v1/audit/report': ['Opened a printable report', '打开了可打印的报告'],
       'GET /v1/audit/export': ['Exported events', '导出了事件'],
