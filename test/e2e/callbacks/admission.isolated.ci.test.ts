@@ -9,6 +9,7 @@ import {
   sendCallbacks,
 } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
+import { createApiCaller } from '../../support/test-settings.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const hourMs = 3_600_000
@@ -93,10 +94,16 @@ it('records no line of an import that overlaps the erasure of the same callbacks
     await importBodies(...bodies.slice(start, start + 100))
   }
 
-  const { erasureId } = (await erase('henrietta').set('Prefer', 'respond-async').expect(202)).body
-  do {
-    expect(await importBodies(...bodies.filter((_, index) => index % 100 === 0))).not.toContainEqual({ result: 'recorded' })
-  } while ((await world.api('get', `/v1/erasures/${erasureId}`)).body.status !== 'done')
+  const erased = new AbortController()
+  const importRepeatedly = async (): Promise<void> => {
+    const lines = bodies.filter((_, index) => index % 100 === 0).map((body) => JSON.stringify(body))
+    while (!erased.signal.aborted) {
+      // On EventStoreDB, a request gets 503 if the read models are slow to apply the rewrite.
+      const { status, body } = await createApiCaller(world.secret)(`${world.url}/v1/callbacks/import`, 'POST', { lines })
+      expect(status === 503 ? [] : body.results).not.toContainEqual({ result: 'recorded' })
+    }
+  }
+  await Promise.all([importRepeatedly(), Promise.resolve(erase('henrietta').expect(202)).finally(() => erased.abort())])
 
   expect(await countEvents('henrietta')).toBe(0)
 })
