@@ -6,6 +6,7 @@ import {
   type AccountErasureService,
   type RetentionService,
 } from '#ledger'
+import { confirmInboxesOffline } from '#ledger/coverage'
 import type { Settings } from '#platform/settings'
 import { withForeignEvents } from '#store'
 import type { LocalLedger } from './local-receiver.js'
@@ -23,7 +24,7 @@ interface LocalRewrites extends Disposable {
  * @param removeReadModels Called when the read models have become outdated.
  */
 export const openLocalRewrites = (
-  { live: { sdkAppId, adminAccount, recordOnAir } }: Settings,
+  { dataDir, live: { sdkAppId, adminAccount, recordOnAir } }: Settings,
   { store, now }: Pick<LocalLedger, 'store' | 'now'>,
   removeReadModels: () => Promise<void> = async () => undefined,
 ): LocalRewrites => {
@@ -32,6 +33,7 @@ export const openLocalRewrites = (
     store: withForeignEvents(store),
     stamp: { sdkAppId, now },
     derivedFiles: [{ rewrite: removeReadModels, rebuild: removeReadModels, compact: async () => undefined }],
+    confirmOtherInboxes: () => confirmInboxesOffline(store, dataDir),
     shutdownSignal: exiting.signal,
     logger,
   }

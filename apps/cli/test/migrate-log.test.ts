@@ -49,13 +49,13 @@ describe('migrateLog', () => {
     expect(await target.head()).toBe(head)
   })
 
-  it('verifies what it copied from a source that keeps growing, and counts the rest', async () => {
+  it('verifies what it copied from a source that keeps growing, and counts the rest without heartbeats', async () => {
     const result = await migrateLog(source, target, async (name, _total, task) => {
-      await appendToStreams(source, name === 'Copying' || name === 'Verifying' ? ['room-a'] : [])
+      await appendToStreams(source, name === 'Copying' || name === 'Verifying' ? ['room-a', 'instances'] : [])
       return task(() => undefined)
     })
     expect(result).toMatchObject({ copied: 7, remaining: 2, difference: undefined })
-    expect(await migrateLog(source, target, withoutProgress)).toMatchObject({ copied: 2, remaining: 0 })
+    expect(await migrateLog(source, target, withoutProgress)).toMatchObject({ copied: 4, remaining: 0 })
   })
 
   it('copies only the new events on a second run', async () => {

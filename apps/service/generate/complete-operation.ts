@@ -61,7 +61,7 @@ export const enrichOpenApiOperation = (
   }
   const commonHeaders = [
     ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
-    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps'] : []),
+    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts'] : []),
   ]
   const buildContent = (status: number) => ({
     ...(schema && {

@@ -18,20 +18,14 @@ export const inboxBacklogSchema = {
   description: 'Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.',
 }
 
-const coverageSchemas = {
-  coverageGaps: {
-    type: 'object',
-    description: 'Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps.',
-    properties: {
-      count: { type: 'integer' },
-      seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
-    },
-    required: ['count', 'seconds'],
+const coverageGapsSchema = {
+  type: 'object',
+  description: 'Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps.',
+  properties: {
+    count: { type: 'integer' },
+    seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
   },
-  onlyBriefRestarts: {
-    type: 'boolean',
-    description: 'Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`.',
-  },
+  required: ['count', 'seconds'],
 }
 
 /** Adds the fields that `enforceCompleteness` can append to a response. The schema is modified in place. */
@@ -42,6 +36,6 @@ export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRul
     rules.readsIndex && { indexLag: indexLagSchema },
     rules.canExpire && { expiredBefore: expiredBeforeSchema },
     rules.dependsOnInbox && { inboxBacklog: inboxBacklogSchema },
-    rules.coveragePeriod && coverageSchemas,
+    rules.coveragePeriod && { coverageGaps: coverageGapsSchema },
   )
 }

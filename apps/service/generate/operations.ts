@@ -45,6 +45,11 @@ export const responseHeaders = {
     schema: { type: 'integer' },
     example: 1,
   },
+  'Ledger-Brief-Restarts': {
+    description: 'How many of the coverage gaps are clean restarts of under a minute that do not contain `at`.',
+    schema: { type: 'integer' },
+    example: 1,
+  },
   'Preference-Applied': { description: 'The preferences in `Prefer` that were honored.', schema: text, example: 'wait=10' },
   'Retry-After': { required: true, description: 'The number of seconds to wait before retrying.', schema: { type: 'integer' }, example: 1 },
   'Set-Cookie': {

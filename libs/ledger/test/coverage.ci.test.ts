@@ -9,7 +9,8 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { silentLogger as logger } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { CoverageLog } from '../src/coverage/coverage-log.js'
-import { Coverage, RunTracker } from '../src/coverage/index.js'
+import { confirmInboxesOffline, Coverage, hasSilentInstance, RunTracker } from '../src/coverage/index.js'
+import { markRestored } from '../src/history-marks.js'
 
 const day = 86_400
 const createSharedStore = (): EventStore => ({ ...createMemoryStore(), syncRewrites: async () => -1n })
@@ -25,7 +26,7 @@ const simulate = (store: EventStore = createMemoryStore()) => {
   const timers = vi.spyOn(PeriodicTask.prototype, 'start').mockReturnValue()
   onTestFinished(() => timers.mockRestore())
   const directory = createDirectory()
-  const epoch = Date.UTC(2026, 0)
+  const epoch = Date.now()
   const clock = { seconds: 0, error: 0 }
   const now = () => epoch + (clock.seconds + clock.error) * 1000
   const running = new Set<Coverage>()
@@ -63,7 +64,7 @@ const simulate = (store: EventStore = createMemoryStore()) => {
       }
     }
   }
-  return { start, pass, clock }
+  return { start, pass, clock, timestamp: () => new Date(now()).toISOString() }
 }
 
 describe('the gaps', () => {
@@ -131,6 +132,36 @@ describe('the gaps', () => {
   })
 })
 
+describe('a restore whose backup has the last report', () => {
+  it.each(['a', 'new'])('is a gap once, if the service starts with the data directory "%s"', async (name) => {
+    const store = createMemoryStore()
+    const { start, pass, timestamp } = simulate(store)
+    const first = await start()
+    await pass(120)
+    first.crash()
+    await markRestored(store, timestamp)
+    await pass(10)
+    const second = await start(name)
+    await pass(100)
+    await second.stop()
+
+    expect(await (await start(name)).listGaps()).toEqual([
+      ['restored', 98, 120],
+      ['not-running', 120, 130],
+    ])
+  })
+
+  it('is a gap if the server was restored under a running instance', async () => {
+    const logReplacements = { count: 0, check: async () => undefined }
+    const { start, pass } = simulate({ ...createSharedStore(), logReplacements })
+    const instance = await start()
+    await pass(120)
+    logReplacements.count += 1
+    await pass(100)
+    expect(await instance.listGaps()).toEqual([['restored', 98, 130]])
+  })
+})
+
 describe('a silent instance', () => {
   it('leaves a gap from its oldest waiting callback, which ends after 24 hours and disappears when it returns', async () => {
     const { start, pass, clock } = simulate(createSharedStore())
@@ -149,6 +180,17 @@ describe('a silent instance', () => {
 
     await start('b')
     expect(await a.listGaps()).toEqual([])
+  })
+
+  it('is reported to a command, unless the command uses its data directory', async () => {
+    const store = createSharedStore()
+    const instance = await simulate(store).start()
+    instance.addBacklog()
+    await instance.stop()
+    const inspect = (dataDir: string) => Promise.all([hasSilentInstance(store, dataDir), confirmInboxesOffline(store, dataDir)])
+
+    expect(await inspect(createDirectory())).toEqual([true, [expect.objectContaining({ id: expect.any(String) })]])
+    expect(await inspect(instance.dataDir)).toEqual([false, []])
   })
 
   it('is noticed within seconds by the instance that replaces it', async () => {

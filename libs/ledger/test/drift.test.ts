@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { decideVendorEvents, decideRequest } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
@@ -20,6 +20,17 @@ describe('the drift scan', () => {
     drift.start()
     await eventually(() => checkedRoomIds.length >= 7)
     expect(checkedRoomIds.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
+  })
+
+  it('checks every room at ten times its rate when it is hurried', async () => {
+    const { drift, checkedRoomIds } = await setUpDriftScan(createRoomIds(8), { rate: 1, randomActiveRoom: () => 'room-003' })
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    drift.hurry()
+    drift.start()
+    await vi.advanceTimersByTimeAsync(950)
+    await drift.stop()
+    expect(new Set(checkedRoomIds).size).toBe(8)
   })
 
   it('writes nothing for unchanged rooms', async () => {

@@ -9,7 +9,7 @@ export interface CoverageGap {
   readonly to: string | null
   readonly cause: CoverageCause
   /** Present if the gap began with an orderly shutdown. */
-  readonly cleanStop?: boolean
+  readonly cleanStop?: true
 }
 
 /** The period `[from, to)`. Either end may be infinite. */

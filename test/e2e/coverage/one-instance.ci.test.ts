@@ -147,10 +147,11 @@ describe('a response whose period overlaps a gap', () => {
   it('mentions a brief restart in the sentence only if the requested time is inside it', async () => {
     const at = await stopFor(6)
 
+    await world.api('get', '/v1/audit/owner?roomId=hall').expect('Ledger-Brief-Restarts', '1')
+    expect((await get('/v1/coverage?briefRestarts=false')).items).toEqual([])
     expect((await get(`/v1/audit/owner?roomId=hall&at=${at}`)).sentence).toContain('may have missed')
     expect(await get('/v1/audit/owner?roomId=hall')).toMatchObject({
       coverageGaps: { count: 1 },
-      onlyBriefRestarts: true,
       sentence: expect.not.stringContaining('may have missed'),
     })
   })

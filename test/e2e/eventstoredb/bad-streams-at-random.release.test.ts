@@ -40,7 +40,7 @@ const outputInterventions: readonly Intervention[] = [
 const readResponses = (server: SharedServer, roomId: string) =>
   Promise.all([
     server.findListedRoom(roomId),
-    ...['', '/history', '/owners'].map((path) => server.get(`/v1/rooms/${roomId}${path}`)),
+    ...['', '/history', '/owners'].map(async (path) => ({ ...(await server.get(`/v1/rooms/${roomId}${path}`)), coverageGaps: undefined })),
     server.get(`/v1/events?after=start&roomId=${roomId}`).then(({ events }) => events.map(({ id }: { id: string }) => id)),
   ])
 

@@ -57,7 +57,7 @@ describe('a ledger in which two instances stored events twice', () => {
       async () => (await world.api('get', '/v1/broadcasts?format=csv')).status,
       (status) => status === 200,
     )
-    const omitVolatile = (key: string, value: unknown) => (['recordedUntil', 'position'].includes(key) ? undefined : value)
+    const omitVolatile = (key: string, value: unknown) => (['recordedUntil', 'position', 'coverageGaps'].includes(key) ? undefined : value)
     const read = async (path: string) => [path, JSON.parse((await world.api('get', path).expect(200)).text, omitVolatile)]
     return Object.fromEntries(await Promise.all(paths.map(read)))
   }

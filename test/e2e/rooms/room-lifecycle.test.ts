@@ -174,7 +174,8 @@ describe('the service, over the lifecycle of a room', () => {
           `/v1/operations?limit=500&since=${world.startedAt}`,
         ].map((path) => world.api('get', path)),
       )
-      return responses.map(({ body, headers }) => ({ body: body as unknown, etag: headers['etag'] }))
+      // The restart itself is a coverage gap.
+      return responses.map(({ body, headers }) => ({ body: { ...body, coverageGaps: undefined }, etag: headers['etag'] }))
     }
     const before = await readResponses()
     const waitForProjections = () =>

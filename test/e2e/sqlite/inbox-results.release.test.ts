@@ -22,7 +22,7 @@ it('gives the same trails, broadcasts, and time on air after an outage as withou
   const readResults = (world: World) =>
     Array.fromAsync(paths, async (path) => {
       const { text } = await world.api('get', `${path}?limit=500`).expect(200)
-      return JSON.parse(text, (key, value) => (key === 'recordedAt' ? undefined : value))
+      return JSON.parse(text, (key, value) => (key === 'recordedAt' || key === 'coverageGaps' ? undefined : value))
     })
   const [healthy, interrupted] = [await startWorld(), await startWorld()]
   // The backlog must be long enough to reach the concurrent part of the drain.

@@ -192,8 +192,8 @@ describe('the service, on a data directory from a pre-release version', () => {
       ['', `?at=${at(5)}`].map((query) => `/v1/accounts/${account}/ownerships${query}`),
     )
     const allPaths = [...roomPaths, ...accountPaths, '/v1/rooms?limit=500']
-    // Each problem has its own request ID.
-    const getComparableBody = async (path: string) => ({ ...(await get(path)), requestId: undefined })
+    // Each problem has its own request ID, and the migration is a coverage gap.
+    const getComparableBody = async (path: string) => ({ ...(await get(path)), requestId: undefined, coverageGaps: undefined })
     const sqliteResponses = await Promise.all(allPaths.map(getComparableBody))
     await service.stop()
 

@@ -1,4 +1,5 @@
 import { maxClockLeadMs, retentionPauseReasons, SettledCheck } from '#ledger'
+import { hasSilentInstance } from '#ledger/coverage'
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { tryReadBacklog } from '../local-inbox.js'
@@ -18,6 +19,7 @@ export const checkRetentionPause = async (
   const backlog = tryReadBacklog(dataDir)
   const check = new SettledCheck(log, {
     hasInboxBacklog: () => typeof backlog !== 'string' && backlog.waiting > 0,
+    hasSilentInstance: () => hasSilentInstance(log, dataDir),
     isClockAhead: async (time) => !inSandbox && time - (await readVendorTime(live.baseUrl)) > maxClockLeadMs,
   })
   const cause = await check.findDoubt(new Date().toISOString()).catch(() => undefined)

@@ -8,6 +8,7 @@ import {
   type MissingEvents,
 } from '#audit'
 import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
+import { isCoverageStream } from '#ledger/coverage'
 import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, ProgressRunner } from '../progress.js'
@@ -62,7 +63,9 @@ export const migrateLog = async (
     Promise.all([computeLogDigest(sourceLog(), advance), computeLogDigest(targetLog(), advance)]),
   )
   const isSame = sourceDigest.count === targetDigest.count && sourceDigest.sha256 === targetDigest.sha256
-  const newer = await computeLogDigest(selectEvents(source.readAll({ after: end }), isCopied), () => undefined)
+  // Even an idle service writes coverage records, so they do not make a copy outdated.
+  const isNewData: StreamSelector = (stream) => isCopied(stream) && !isCoverageStream(stream)
+  const newer = await computeLogDigest(selectEvents(source.readAll({ after: end }), isNewData), () => undefined)
   return {
     /** The number of events that were written to the source during this run. They have not been copied. */
     remaining: newer.count,

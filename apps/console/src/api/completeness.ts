@@ -4,7 +4,6 @@ interface Marks {
   readonly expiredBefore?: string
   readonly inboxBacklog?: number
   readonly coverageGaps?: { readonly count: number; readonly seconds: number }
-  readonly onlyBriefRestarts?: boolean
   readonly total?: number
 }
 
@@ -26,10 +25,15 @@ export const findExpiredBefore = (data: unknown): string | undefined =>
 /** Returns the number of callbacks that a query's data lacks, because they waited in the inbox. */
 export const countInboxBacklog = (data: unknown): number => Math.max(0, ...listResponses(data).map(({ inboxBacklog = 0 }) => inboxBacklog))
 
-/** Returns for how many seconds of a query's period callbacks may have been missed, or 0 if there were only brief restarts. */
-export const countGapSeconds = (data: unknown): number => {
-  const { coverageGaps, onlyBriefRestarts } = listResponses(data)[0] ?? {}
-  return coverageGaps && !onlyBriefRestarts ? coverageGaps.seconds : 0
+/** Returns for how many seconds of a query's period callbacks may have been missed. */
+export const countGapSeconds = (data: unknown): number => listResponses(data)[0]?.coverageGaps?.seconds ?? 0
+
+/** Removes `coverageGaps` from a response if they are all brief restarts, which must not look like an incident. */
+export const ignoreBriefRestarts = async (response: Response): Promise<Response> => {
+  const { headers, ok } = response
+  const areAllBrief = headers.has('Ledger-Coverage-Gaps') && headers.get('Ledger-Coverage-Gaps') === headers.get('Ledger-Brief-Restarts')
+  const isJson = ok && headers.get('Content-Type')?.startsWith('application/json')
+  return areAllBrief && isJson ? new Response(JSON.stringify({ ...(await response.json()), coverageGaps: undefined }), response) : response
 }
 
 /** Returns the `total` of a list that was requested with `count=true`, or undefined unless that total is exact. */

@@ -1,4 +1,3 @@
-import { isBriefRestart } from '#room'
 import { api } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
@@ -25,14 +24,14 @@ export const useGapBands = (period: ChartPeriod): readonly GapBand[] => {
   const query = api.useInfiniteQuery(
     'get',
     '/v1/coverage',
-    { params: { query: { from: period.from, limit: 500 } } },
+    { params: { query: { from: period.from, briefRestarts: false, limit: 500 } } },
     { ...paginationOptions, enabled: hasScope('rooms:read') || hasScope('audit:read'), refetchInterval: 60_000 },
   )
   useLoadEveryPage(query)
   const [start, end] = [Date.parse(period.from), Date.parse(period.to)]
   const toPercent = (at: string): number => Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / Math.max(1, end - start)))
   return (query.data ? flattenPages(query.data) : [])
-    .filter((gap) => !isBriefRestart(gap) && Date.parse(gap.from) < end)
+    .filter((gap) => Date.parse(gap.from) < end)
     .map(({ from, to, cause }) => {
       const until = to ?? new Date(query.dataUpdatedAt).toISOString()
       return {

@@ -2,24 +2,18 @@ import type { FastifyRequest } from 'fastify'
 import { unwrapOrThrow } from './errors/refusals.js'
 
 /** The fields that mark a response as incomplete. `completeness/enforce-completeness.ts` adds them to JSON responses. */
-export interface CompletenessMarks extends CoverageMarks {
+export interface CompletenessMarks {
   /** How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. */
   readonly indexLag?: number | undefined
   /** The retention cutoff, if the request covers time before it. */
   readonly expiredBefore?: string | undefined
   /** The number of callbacks that this instance has acknowledged, but not recorded yet. */
   readonly inboxBacklog?: number | undefined
-}
-
-export interface CoverageMarks {
   /** The coverage gaps that overlap the period of the request. */
   readonly coverageGaps?: { readonly count: number; readonly seconds: number } | undefined
-  /** Present if none of those gaps is worth mentioning to a person. */
-  readonly onlyBriefRestarts?: true | undefined
 }
 
 export const expiredBeforeHeader = 'Ledger-Expired-Before'
-export const coverageGapsHeader = 'Ledger-Coverage-Gaps'
 
 declare module 'fastify' {
   interface FastifyRequest {

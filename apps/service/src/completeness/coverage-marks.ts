@@ -3,8 +3,13 @@ import type { RoomLedger } from '#ledger'
 import { readLookupSpan, readTrailSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
 import { selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
 import { checkRoomId } from '../audit/validation.js'
-import type { CoverageMarks } from '../common/completeness.js'
+import type { CompletenessMarks } from '../common/completeness.js'
 import { readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
+
+interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps'> {
+  /** How many of the gaps are not worth mentioning to a person. */
+  readonly briefRestarts?: number
+}
 
 export interface CoverageMarkDeps {
   readonly coverage: Coverage
@@ -39,6 +44,6 @@ export const findCoverageMarks = async (
   }
   return {
     coverageGaps: { count: gaps.length, seconds: sumGapSeconds(gaps, { ...period, to: Math.min(period.to, Date.parse(now())) }) },
-    onlyBriefRestarts: selectNotableGaps(gaps, Date.parse(at)).length === 0 || undefined,
+    briefRestarts: gaps.length - selectNotableGaps(gaps, Date.parse(at)).length,
   }
 }

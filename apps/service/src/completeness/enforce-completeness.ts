@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler, preHandlerAsyncHookHandler } from 'fastify'
 import type { RetentionService } from '#ledger'
-import { assertIndexComplete, coverageGapsHeader, expiredBeforeHeader, type CompletenessMarks } from '../common/completeness.js'
+import { assertIndexComplete, expiredBeforeHeader, type CompletenessMarks } from '../common/completeness.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { findCoverageMarks, type CoverageMarkDeps } from './coverage-marks.js'
@@ -44,15 +44,17 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     const minPosition = query['minPosition']?.toString()
     const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
-    const coverageMarks = await findCoverageMarks(request, rules, deps)
+    const { coverageGaps, briefRestarts } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({
       indexLag: read.getLag(),
       expiredBefore: findExpiredBefore(request, reply),
       inboxBacklog,
-      ...coverageMarks,
+      coverageGaps,
     })
     // Streamed responses bypass `onSend`.
-    setMarkHeaders(reply, request.getCompletenessMarks())
+    setExposedHeader(reply, expiredBeforeHeader, findExpiredBefore(request, reply))
+    setExposedHeader(reply, 'Ledger-Coverage-Gaps', coverageGaps?.count.toString())
+    setExposedHeader(reply, 'Ledger-Brief-Restarts', briefRestarts?.toString())
   }
 
   const onSend: onSendHookHandler = (request, reply, payload, done) => {
@@ -63,18 +65,13 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     if (reply.statusCode === 200 && (!isJson || (isTotal && readConsistency.isIndexRebuilding))) {
       assertIndexComplete(request)
     }
-    setMarkHeaders(reply, marks)
+    setExposedHeader(reply, expiredBeforeHeader, marks.expiredBefore)
     if (reply.statusCode === 404) {
       return done(null, markNotFound(payload, marks))
     }
     done(null, reply.statusCode === 200 && isJson ? markJson(payload, marks) : payload)
   }
   return { preHandler, onSend }
-}
-
-const setMarkHeaders = (reply: FastifyReply, { expiredBefore, coverageGaps }: CompletenessMarks): void => {
-  setExposedHeader(reply, expiredBeforeHeader, expiredBefore)
-  setExposedHeader(reply, coverageGapsHeader, coverageGaps?.count.toString())
 }
 
 const setExposedHeader = (reply: FastifyReply, name: string, value: string | undefined): void => {

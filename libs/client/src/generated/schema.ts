@@ -2480,8 +2480,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
@@ -2527,8 +2525,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
@@ -2780,8 +2776,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
@@ -2835,8 +2829,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     /** @description The broadcasts during one step of a time series. */
     SeriesItem: {
@@ -2872,8 +2864,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     /** @description The callbacks that arrived in one minute. */
     Minute: {
@@ -2973,23 +2963,19 @@ export interface components {
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
     }
-    /** @description A period in which callbacks may have been missed. */
-    CoverageGap: {
-      from: string
-      /** @description Null while the gap continues. */
-      to: string | null
-      /** @enum {string} */
-      cause: 'restored' | 'instance-silent' | 'not-running' | 'rejecting'
-      /** @description Present if the gap began with an orderly shutdown. */
-      cleanStop?: boolean
-    }
     CoveragePage: {
       /**
        * Format: date-time
        * @description When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered.
        */
       since: string | null
-      items: components['schemas']['CoverageGap'][]
+      items: {
+        from: string
+        /** @description Null while the gap continues. */
+        to: string | null
+        /** @enum {string} */
+        cause: 'restored' | 'instance-silent' | 'not-running' | 'rejecting'
+      }[]
       nextCursor: string | null
     }
     ForwardsItem: {
@@ -4181,8 +4167,6 @@ export interface components {
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
       }
-      /** @description Present if each of the `coverageGaps` is a clean restart of under a minute that does not contain `at`. */
-      onlyBriefRestarts?: boolean
     }
     FoundRoom: {
       roomName: string | null
@@ -4695,6 +4679,11 @@ export interface components {
      * @example 1
      */
     'Ledger-Coverage-Gaps': number
+    /**
+     * @description How many of the coverage gaps are clean restarts of under a minute that do not contain `at`.
+     * @example 1
+     */
+    'Ledger-Brief-Restarts': number
     /**
      * @description The preferences in `Prefer` that were honored.
      * @example wait=10
@@ -5667,6 +5656,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -6679,6 +6669,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -6822,6 +6813,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -6905,6 +6897,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -7010,6 +7003,8 @@ export interface operations {
         to?: string
         /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
+        /** @description Whether to include clean restarts of under a minute. Default: true. */
+        briefRestarts?: boolean
       }
       header?: {
         /**
@@ -8981,6 +8976,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -9035,6 +9031,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -9101,6 +9098,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -9199,6 +9197,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -9415,6 +9414,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {
@@ -9476,6 +9476,7 @@ export interface operations {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
           [name: string]: unknown
         }
         content: {

@@ -1,6 +1,6 @@
 import { KeyedMutex } from '#async'
 import { findStartOfLoss, type GapSpan, type InstanceRun } from '#room'
-import { createNonRoomEvent, type EventStore, type JsonObject, type RecordedEvent } from '#store'
+import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../streams.js'
 
 export type ReportedRun = InstanceRun & {
@@ -11,10 +11,10 @@ export type ReportedRun = InstanceRun & {
 type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince'>
 
 /**
- * Reads and writes the coverage records. The stream `coverage` has the rare ones, and is cached in full. The stream `instances` has the
+ * Reads the coverage records. The stream `coverage` has the rare ones, and is cached in full. The stream `instances` has the
  * heartbeats, of which only the newest are ever read. All methods that use the store throw StoreUnavailableError.
  */
-export class CoverageLog {
+export class CoverageReader<Store extends EventLog = EventLog> {
   private readonly mutex = new KeyedMutex()
   private readonly reports = new Map<string, { readonly run: ReportedRun; readonly position: bigint }>()
   private readonly lastEvents = new Map<string, RecordedEvent>()
@@ -23,7 +23,7 @@ export class CoverageLog {
 
   /** @param now Returns Unix milliseconds. */
   constructor(
-    private readonly store: EventStore,
+    protected readonly store: Store,
     readonly now: () => number,
   ) {}
 
@@ -45,6 +45,10 @@ export class CoverageLog {
     return this.reports.get(id)?.run
   }
 
+  hasReportAfter(position: bigint): boolean {
+    return this.reports.values().some((report) => report.position > position)
+  }
+
   /** Reads the new records, or all of them if the store was restored. */
   refresh(): Promise<void> {
     return this.mutex.runExclusive(coverageStream, async () => {
@@ -57,39 +61,6 @@ export class CoverageLog {
         await this.load()
       }
     })
-  }
-
-  /** Records the state of a run, as a heartbeat if the run only continues. */
-  async recordRun({ askedAt: _askedAt, ...run }: ReportedRun): Promise<void> {
-    const recorded = this.findRun(run.id)
-    if (recorded?.startedAt === run.startedAt && recorded.cleanStop === undefined && run.cleanStop === undefined) {
-      const heartbeat: Heartbeat = { id: run.id, seen: run.seen, waitingSince: run.waitingSince }
-      await this.append(heartbeatStream, 'RunContinued', heartbeat, run.until)
-    } else {
-      await this.append(coverageStream, 'RunReported', run)
-    }
-  }
-
-  async recordGap(gap: GapSpan): Promise<void> {
-    await this.append(coverageStream, 'GapObserved', gap)
-  }
-
-  /** Records that the time from the last reports in this store until `to` was lost. Without reports, that time is unknown anyway. */
-  async recordRestore(to: number): Promise<void> {
-    const from = findStartOfLoss(this.runs)
-    if (from !== undefined && from < to) {
-      await this.recordGap({ from, to, cause: 'restored' })
-    }
-  }
-
-  /** Asks all instances to report now. Returns the value that `seen` reaches in their reports. */
-  requestReports(): Promise<number> {
-    return this.append(coverageStream, 'ReportsRequested', {})
-  }
-
-  private async append(stream: string, type: string, data: object, at = this.now()): Promise<number> {
-    const result = await this.store.append(stream, [createNonRoomEvent(type, data as JsonObject, new Date(at).toISOString())], 'any')
-    return result.ok ? result.revision : result.actual
   }
 
   /** Returns undefined if the stream has lost the event that was read last. */
@@ -144,5 +115,41 @@ export class CoverageLog {
         }
       }
     }
+  }
+}
+
+/** Also writes the coverage records. A write becomes visible with the next `refresh`. */
+export class CoverageLog extends CoverageReader<EventStore> {
+  /** Records the state of a run, as a heartbeat if the run only continues. */
+  async recordRun({ askedAt: _askedAt, ...run }: ReportedRun): Promise<void> {
+    const recorded = this.findRun(run.id)
+    if (recorded?.startedAt === run.startedAt && recorded.cleanStop === undefined && run.cleanStop === undefined) {
+      const heartbeat: Heartbeat = { id: run.id, seen: run.seen, waitingSince: run.waitingSince }
+      await this.append(heartbeatStream, 'RunContinued', heartbeat, run.until)
+    } else {
+      await this.append(coverageStream, 'RunReported', run)
+    }
+  }
+
+  async recordGap(gap: GapSpan): Promise<void> {
+    await this.append(coverageStream, 'GapObserved', gap)
+  }
+
+  /** Records that the time from the last reports in this store until `to` was lost. Without reports, that time is unknown anyway. */
+  async recordRestore(to: number): Promise<void> {
+    const from = findStartOfLoss(this.runs)
+    if (from !== undefined && from < to) {
+      await this.recordGap({ from, to, cause: 'restored' })
+    }
+  }
+
+  /** Asks all instances to report now. Returns the value that `seen` reaches in their reports. */
+  requestReports(): Promise<number> {
+    return this.append(coverageStream, 'ReportsRequested', {})
+  }
+
+  private async append(stream: string, type: string, data: object, at = this.now()): Promise<number> {
+    const result = await this.store.append(stream, [createNonRoomEvent(type, data as JsonObject, new Date(at).toISOString())], 'any')
+    return result.ok ? result.revision : result.actual
   }
 }

@@ -14,6 +14,7 @@ import {
 import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
 import { findUndrainedInstances, listOtherInstances, toSilentInstance, type SilentInstance } from './other-instances.js'
+import { RestoreDetector } from './restore-detector.js'
 import type { RunTracker } from './run-tracker.js'
 
 export interface CoverageDeps {
@@ -56,6 +57,7 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
 /** Reports this instance's runs to the store, and says when the ledger as a whole could not receive callbacks. */
 export class Coverage {
   private readonly log: CoverageLog
+  private readonly restoreDetector: RestoreDetector
   private readonly isShared: boolean
   private readonly mutex = new KeyedMutex()
   private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
@@ -66,6 +68,7 @@ export class Coverage {
 
   constructor(private readonly deps: CoverageDeps) {
     this.log = new CoverageLog(deps.store, deps.now)
+    this.restoreDetector = new RestoreDetector(deps.store, this.log, deps.tracker)
     this.isShared = isSharedStore(deps.store)
   }
 
@@ -86,7 +89,7 @@ export class Coverage {
       try {
         if (this.isShared || this.refreshedAt === undefined || this.hasSyncFailed) {
           await this.refresh()
-          await this.detectRestore()
+          await this.restoreDetector.check({ isReportDue: this.isReportDue() })
         }
         if (this.isReportDue()) {
           await this.report()
@@ -152,21 +155,6 @@ export class Coverage {
     await this.log.refresh()
     this.refreshedAt = startedAt
     this.cache = undefined
-  }
-
-  private async detectRestore(): Promise<void> {
-    const { tracker, now } = this.deps
-    const { lastReport } = tracker.takeSnapshot()
-    if (lastReport && (this.log.findRun(lastReport.id)?.until ?? -Infinity) < lastReport.until) {
-      // The callbacks in the inbox have survived.
-      const lostUntil = tracker.waitingSince ?? now()
-      const isRecorded = this.log.observedGaps.some(({ cause, to }) => cause === 'restored' && to >= lastReport.until)
-      if (!isRecorded) {
-        await this.log.recordRestore(lostUntil)
-      }
-      tracker.forgetBefore(lostUntil)
-      await this.refresh()
-    }
   }
 
   private isReportDue(): boolean {

@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { hasStoppedDrained, isInstanceGone, reportRequestTimeoutMs, selectLatestRuns, type InstanceRun } from '#room'
-import type { CoverageLog, ReportedRun } from './coverage-log.js'
+import { hasStoppedDrained, isInstanceGone, isInstanceSilent, reportRequestTimeoutMs, selectLatestRuns, type InstanceRun } from '#room'
+import { isSharedStore, type EventLog, type EventStore } from '#store'
+import { CoverageLog, CoverageReader, type ReportedRun } from './coverage-log.js'
+import { readInstanceFile } from './instance-file.js'
 
 /** An instance whose inbox may hold callbacks that the ledger lacks. */
 export interface SilentInstance {
@@ -20,7 +22,7 @@ export const toSilentInstance = ({ instance, host, waitingSince, until }: Instan
 })
 
 /** Returns the latest run of each other instance that is running, or may come back with a backlog. */
-export const listOtherInstances = (log: CoverageLog, ownInstance: string | undefined): readonly ReportedRun[] =>
+export const listOtherInstances = (log: CoverageReader, ownInstance: string | undefined): readonly ReportedRun[] =>
   selectLatestRuns(log.runs).filter((run) => run.instance !== ownInstance && !hasStoppedDrained(run) && !isInstanceGone(run, log.now()))
 
 /**
@@ -41,6 +43,20 @@ export const findUndrainedInstances = async (log: CoverageLog, ownInstance: stri
     }
   }
   return undrained.map(toSilentInstance)
+}
+
+/** Like `findUndrainedInstances`, for a command that drains the inbox in `dataDir` itself. */
+export const confirmInboxesOffline = async (store: EventStore, dataDir: string): Promise<readonly SilentInstance[]> =>
+  isSharedStore(store) ? findUndrainedInstances(new CoverageLog(store, Date.now), readInstanceFile(dataDir)?.instance) : []
+
+/** Returns true if the reports show that an instance with another data directory is silent. It writes nothing. */
+export const hasSilentInstance = async (store: EventLog, dataDir: string): Promise<boolean> => {
+  if (!isSharedStore(store)) {
+    return false
+  }
+  const reader = new CoverageReader(store, Date.now)
+  await reader.refresh()
+  return listOtherInstances(reader, readInstanceFile(dataDir)?.instance).some((run) => isInstanceSilent(run, reader.now()))
 }
 
 /** Returns the sentence for an erasure's `remaining`. */

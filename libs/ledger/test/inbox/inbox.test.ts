@@ -1,9 +1,10 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { getInboxPath, InboxInUseError, listDamagedInboxFiles, readInboxBacklog } from '#ledger/inbox'
+import { getInboxPath, Inbox, InboxInUseError, listDamagedInboxFiles, readInboxBacklog } from '#ledger/inbox'
 import { findFilesContaining, readFilesIn } from '../../../../test/support/file-search.js'
 import { buildCreateCallback } from '../../../../test/support/on-air-steps.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, openIntake } from './intake-fixture.js'
 
@@ -28,6 +29,16 @@ describe('the inbox file', () => {
     }
     inbox.removeThrough(count)
     expect(findFilesContaining(dataDir, 'host-')).toEqual([])
+  })
+
+  it('is closed with a warning if callbacks still wait', async () => {
+    const { inbox, dataDir } = await fillInbox()
+    await inbox.close()
+    const messages: string[] = []
+
+    await new Inbox({ dataDir, maxBytes: 0, logger: collectMessages(messages) }).close()
+
+    expect(messages).toEqual([expect.stringContaining(`backlog in the inbox (callbacks waiting: ${count})`)])
   })
 
   it('can be counted, but not opened, while it is in use', async () => {

@@ -90,8 +90,8 @@ export const createResponseChecker = (secrets: readonly string[]) => {
       const storedKeys = new Set<string>()
       let unknownClaims = 0
       for (const { id, stream, type, data, metadata } of log) {
-        // Skip the service's own streams: access records, checkpoints, consumer positions, drift state, ledger identity, and write checks.
-        if (/^(audit|feedConsumer|(drift|ledger|writeCheck)$)/.test(stream)) {
+        // Skip the service's own streams, such as access records, checkpoints, consumer positions, and coverage.
+        if (/^(audit|feedConsumer|(coverage|instances|drift|ledger|writeCheck)$)/.test(stream)) {
           continue
         }
         const body = metadata['callback'] as { readonly body: string; readonly command: string } | undefined

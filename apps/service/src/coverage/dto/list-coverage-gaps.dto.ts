@@ -1,5 +1,9 @@
 import { IntersectionType } from '@nestjs/swagger'
 import { PeriodDto } from '../../audit/dto/period.dto.js'
+import { QueryBoolean } from '../../common/dto/query-fields.js'
 import { InMemoryPageDto } from '../../common/dto/short-list.js'
 
-export class ListCoverageGapsDto extends IntersectionType(InMemoryPageDto, PeriodDto) {}
+export class ListCoverageGapsDto extends IntersectionType(InMemoryPageDto, PeriodDto) {
+  @QueryBoolean('Whether to include clean restarts of under a minute. Default: true.')
+  briefRestarts?: boolean
+}

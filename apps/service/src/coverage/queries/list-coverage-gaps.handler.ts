@@ -1,14 +1,14 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
 import { Coverage, toTimeSpan } from '#ledger/coverage'
-import { toCoverageGap, type CoverageGap } from '#room'
+import { isBriefRestart, toCoverageGap, type CoverageGap } from '#room'
 import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { ListCoverageGapsDto } from '../dto/list-coverage-gaps.dto.js'
 
-export interface CoveragePage extends Page<CoverageGap> {
+export interface CoveragePage extends Page<Omit<CoverageGap, 'cleanStop'>> {
   /** When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered. */
   readonly since: string | null
 }
@@ -24,7 +24,7 @@ export class ListCoverageGapsHandler implements IQueryHandler<ListCoverageGapsQu
   constructor(private readonly coverage: Coverage) {}
 
   async execute({ options }: ListCoverageGapsQuery): Promise<CoveragePage | ApiErrorResult> {
-    const { limit = defaultPageSize, cursor } = options
+    const { limit = defaultPageSize, cursor, briefRestarts = true } = options
     const refusal = validateTimeRange(options)
     if (refusal) {
       return refusal
@@ -38,11 +38,12 @@ export class ListCoverageGapsHandler implements IQueryHandler<ListCoverageGapsQu
     await this.coverage.catchUp()
     const gaps = this.coverage
       .findGaps(toTimeSpan(options))
+      .filter((gap) => briefRestarts || !isBriefRestart(gap))
       .filter(({ from, cause }) => from > afterTime || (from === afterTime && cause > afterCause))
     const last = gaps.length > limit ? gaps[limit - 1] : undefined
     return {
       since: this.coverage.since,
-      items: gaps.slice(0, limit).map(toCoverageGap),
+      items: gaps.slice(0, limit).map(({ from, to, cause }) => toCoverageGap({ from, to, cause })),
       nextCursor: last ? encodeListCursor(last.from, last.cause) : null,
     }
   }
