@@ -50,5 +50,19 @@ withRequiredPrograms(['chromium'], 'the console after a restore', () => {
       await page.getByRole('button', { name: 'Trust the current checkpoint' }).click()
       await page.getByText('consistent with the checkpoint from').waitFor()
     })
+
+    it('sends a command for a room whose ETag has a generation', async () => {
+      const { world, browser } = setup
+      await createRoomSteps(world).create('encore').set('Prefer', 'wait=10').expect(200)
+      await world.api('get', '/v1/rooms/encore').expect('ETag', /\.g/)
+      const page = await openConsole(browser, world, '/rooms/encore')
+
+      await page.getByRole('button', { name: 'Change owner', exact: true }).click()
+      await page.getByLabel('New owner').fill('carla')
+      await getSubmitButton(page).click()
+
+      await page.getByText('The owner is carla.').waitFor()
+      expect((await createRoomSteps(world).getRoom('encore')).owner).toBe('carla')
+    })
   })
 })
