@@ -68,6 +68,17 @@ const simulate = (store: EventStore = createMemoryStore()) => {
 }
 
 describe('the gaps', () => {
+  it('include no restore if two instances take each other for gone at the moment at which both report again', async () => {
+    const { start, pass, clock } = simulate(createSharedStore())
+    const [a, b] = [await start('a'), await start('b')]
+    await pass(10)
+    clock.error = 2 * day
+    await Promise.all([a.coverage.sync(), b.coverage.sync()])
+    await pass(10)
+
+    expect(await a.listGaps()).toEqual([])
+  })
+
   it('contain every moment without an instance, and begin at most a minute early', async () => {
     const step = fc.record({ name: fc.constantFrom('a', 'b'), crashes: fc.boolean(), seconds: fc.integer({ min: 1, max: 200 }) })
     const property = fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 12 }), async (steps) => {

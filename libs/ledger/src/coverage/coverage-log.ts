@@ -106,12 +106,16 @@ export class CoverageReader<Store extends EventLog = EventLog> {
         this.requests.push({ revision, at })
       } else if (type === 'RunReported') {
         const run = data as ReportedRun
-        this.reports.set(run.id, { run, position })
+        // Another instance can close a run as abandoned without having seen its newest heartbeat, which would then seem lost.
+        const reportedUntil = run.cleanStop === false ? this.findRun(run.id)?.until : undefined
+        this.reports.set(run.id, { run: { ...run, until: Math.max(run.until, reportedUntil ?? -Infinity) }, position })
       } else {
         const { id, seen, waitingSince } = data as Heartbeat
         const previous = this.reports.get(id)
         if (previous && previous.position < position) {
           this.reports.set(id, { run: { ...previous.run, until: at, seen, waitingSince }, position })
+        } else if (previous?.run.cleanStop === false && previous.run.until < at) {
+          this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
         }
       }
     }
