@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { findFilesContaining } from '../support/file-search.js'
 import type { LoggedEvent } from './model/callback.js'
 import { checkExtends } from './model/checkpoints.js'
+import { checkCoverage } from './model/coverage.js'
 import { ensure, ensureEqual } from './model/invariants.js'
 import { dayMs } from './model/model.js'
 import { checkBroadcasts, checkViewsMatchLog, toRoomState } from './model/views.js'
@@ -146,6 +147,7 @@ export const checkEnd = async (system: System): Promise<void> => {
   }
   await checkSettled(system, instance)
   await untilFinished(() => checkDecisions(system, instance))
+  await untilFinished(async () => checkCoverage(await readList(instance, '/v1/coverage'), system.model, system.firstFaultAt))
   await repeatEverything(system, instance)
   if (system.model.retentionScope) {
     await passDays.run(system, instance, { days: 1.1 })

@@ -22,6 +22,7 @@ export interface SentCommand {
   readonly roomId: string
   readonly request: readonly [method: string, path: string, body?: object]
   hasReachedVendor: boolean
+  operationId?: string
 }
 
 /** Everything that exists during one lifetime: the deployment, the vendor, the model, and what the clients remember. */

@@ -3,11 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import request from 'supertest'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { startService } from '../../../apps/service/src/startup/start.js'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
-import { buildTestSettings } from '../../support/test-settings.js'
 import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
-import { engineUnderTest } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('an Idempotency-Key', () => {
@@ -161,28 +158,4 @@ describe('an Idempotency-Key', () => {
     await steps.create(roomId, { unknown: 1 }).set('Idempotency-Key', roomId).expect(400)
     await steps.create(roomId).set('Idempotency-Key', roomId).set('Prefer', 'wait=10').expect(200)
   })
-
-  // A SQLite file belongs to one process, so only EventStoreDB can have several instances.
-  if (engineUnderTest === 'eventstoredb') {
-    it('identifies the same operation on another instance', async () => {
-      const roomId = uniqueRoomId('instance')
-      await steps.prepare('change-owner', roomId)
-      const firstResponse = await changeOwnerWithOtherKey(world.url, roomId, roomId)
-      expect(firstResponse.status).toBeLessThan(300)
-      const before = countVendorWrites()
-      const secondInstance = await startService({
-        ...buildTestSettings(world.directory, relay.url),
-        DATA_DIR: join(world.directory, 'second'),
-        ...world.store.env,
-        LOG_LEVEL: 'fatal',
-      })
-      try {
-        const secondResponse = await changeOwnerWithOtherKey(secondInstance.url, roomId, roomId)
-        expect(secondResponse.body.operationId).toBe(firstResponse.body.operationId)
-        expect(countVendorWrites()).toBe(before)
-      } finally {
-        await secondInstance.stop()
-      }
-    })
-  }
 })

@@ -133,7 +133,7 @@ export const clock = {
   /** @param idleMs how long the process must be idle before each tick. A server in another process needs this time to respond. */
   start: (idleMs: number): AsyncDisposable => {
     epochMs = Date.now() - elapsedMs
-    const outsideWorkBaseline = countOutsideWork()
+    const outsideWorkBaseline = process.getActiveResourcesInfo().filter((type) => type === 'ProcessWrap').length
     const stopping = new AbortController()
     const run = async (): Promise<void> => {
       while (!stopping.signal.aborted) {

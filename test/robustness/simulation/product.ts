@@ -17,6 +17,7 @@ const loweredLimits = {
   foldChunkSize: 5,
   leavesPerPage: 20,
   maxCachedEvents: 10,
+  maxCachedIds: 250,
   maxCachedItems: 20,
   maxCachedRevisions: 2,
   maxEventsPerRecord: 4,
@@ -25,6 +26,7 @@ const loweredLimits = {
   maxRowsPerStreamPage: 4,
   maxTrackedStreams: 3,
   pageSize: 3,
+  preferredTailLength: 3,
   roomsPerBatch: 2,
   socketCount: 1,
 }

@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { ensure } from '../model/invariants.js'
 import { dayMs } from '../model/model.js'
 import { clock } from '../simulation/clock.js'
+import type { Instance } from '../simulation/instance.js'
+import type { System } from '../system.js'
 import { defineStep, rarely } from './step.js'
 
 /** The number of further steps for which a fault lasts. */
@@ -17,8 +19,17 @@ export const outage = defineStep({
   run: async (system, instance, { duration, losesResponses, hitsAll }) => {
     system.noteFault()
     for (const target of (hitsAll ? system.instances : [instance]).filter(({ isHealthy }) => isHealthy)) {
+      // Only the first write of such an outage gets through. Make it a gift, whose content cannot reveal a duplicate.
+      const sendGift = () => system.deliver(system.vendor.sendGift('hall'), target)
+      if (losesResponses) {
+        await sendGift()
+        await clock.sleep()
+      }
       target.beginOutage(losesResponses)
       system.faults.set(target, duration)
+      if (losesResponses) {
+        await sendGift()
+      }
     }
   },
 })
@@ -61,7 +72,8 @@ export const passDays = defineStep({
     await system.finishStepsInFlight()
     clock.skip(days * dayMs)
     system.model.applyRetention()
-    await clock.sleep()
+    // Two instances take each other for silent until both have reported.
+    await clock.sleep(system.instances.length > 1 ? 1_500 : 0)
   },
 })
 
@@ -91,6 +103,25 @@ export const backUp = defineStep({
   },
 })
 
+/** After the loss of the ledger, retention must wait until the operator has placed the holds again. */
+const repeatLostDecisions = async (system: System, instance: Instance): Promise<void> => {
+  system.log('  the replaced ledger was lost')
+  system.commands.length = 0
+  system.webhooks.forEach((_, name) => system.webhooks.set(name, 'unknown'))
+  await system.endFault(instance)
+  await clock.sleep(3_000)
+  for (const hold of system.model.holds) {
+    if (hold.status === 'active') {
+      hold.holdId = (await system.call(instance, 'POST', '/v1/legal-holds', { ...hold.target, reason: 'restored' })).body.holdId
+    } else {
+      hold.status = 'unknown'
+    }
+  }
+  // The backup may contain the original of each hold.
+  system.model.holds.push(...system.model.holds.map(({ target }) => ({ target, status: 'unknown' as const })))
+  await system.call(instance, 'POST', '/v1/retention/resume', { reason: 'holds checked' })
+}
+
 export const restore = defineStep({
   weight: 2,
   isBlocking: true,
@@ -108,6 +139,11 @@ export const restore = defineStep({
       await instance.stop()
     }
     await system.finishStepsInFlight()
+    // The model does not follow the undoing of an erasure or of an earlier restore, so the file is lost only if there is neither.
+    const isLedgerLost = afterCrash && model.erasures.size === 0 && model.restoreCount === 0
+    if (isLedgerLost) {
+      globSync(join(instance.dataDir, 'room-ledger.db*')).forEach((file) => rmSync(file))
+    }
     const { code, stderr } = await instance.runCommand(
       'restore',
       backup.directory,
@@ -121,5 +157,8 @@ export const restore = defineStep({
     model.restore(backup.snapshot, system.inInbox)
     system.checkpoint = backup.checkpoint
     system.faults.set(instance, 0)
+    if (isLedgerLost) {
+      await repeatLostDecisions(system, instance)
+    }
   },
 })

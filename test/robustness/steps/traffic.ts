@@ -1,6 +1,7 @@
+import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describeCallback, isGift, type Callback } from '../model/callback.js'
-import { ensure } from '../model/invariants.js'
+import { ensure, ensureEqual } from '../model/invariants.js'
 import type { Instance } from '../simulation/instance.js'
 import type { SentCommand, System } from '../system.js'
 import { anyPerson, anyRoom, defineStep, pick, rarely } from './step.js'
@@ -111,9 +112,13 @@ const sendCommand = (system: System, instance: Instance, sent: SentCommand, isLo
     const writes: (Callback | undefined)[] = []
     const onWrite = (roomId: string, callback?: Callback) => roomId === sent.roomId && writes.push(callback)
     system.vendor.on('write', onWrite)
-    await system.call(instance, method, path, body, { 'Idempotency-Key': sent.key })
+    const response = await system.call(instance, method, path, body, { 'Idempotency-Key': sent.key })
     system.vendor.off('write', onWrite)
     ensure('oneWritePerKey', writes.length <= (sent.hasReachedVendor ? 0 : 1), `${method} ${path} reached the vendor again`)
+    if (response.body?.operationId) {
+      sent.operationId ??= response.body.operationId
+      ensureEqual('oneWritePerKey', response.body.operationId, sent.operationId, `The operation of ${sent.key}`)
+    }
     if (!sent.hasReachedVendor) {
       system.model.noteRequest(sent.request)
     }
@@ -133,7 +138,7 @@ export const command = defineStep({
     } else if (system.vendor.openRooms.has(roomId)) {
       request = ['PUT', `/v1/rooms/${roomId}/owner`, { newOwner: account }]
     }
-    const sent = { key: `key-${system.commands.length}`, roomId, request, hasReachedVendor: false }
+    const sent = { key: randomUUID(), roomId, request, hasReachedVendor: false }
     system.commands.push(sent)
     await sendCommand(system, instance, sent, isLost)
   },

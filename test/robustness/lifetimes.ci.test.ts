@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest'
+import { runLifetime } from './lifetime.js'
+
+const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
+const fixedSeeds = { sqlite: '1-45', eventstoredb: '1-5' }
+/** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
+const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
+const timeoutMs = (maxShrinks + 1) * 300_000
+
+/** Expands a list such as `1-20,35`. */
+const parseSeeds = (list: string): number[] =>
+  list.split(',').flatMap((range) => {
+    const [first, last = first] = range.split('-').map(Number)
+    if (!/^\d+(-\d+)?$/.test(range) || last < first) {
+      throw new Error(`ROBUSTNESS_SEEDS must list seeds or ranges, such as 1-20,35, but contains "${range}".`)
+    }
+    return Array.from({ length: last - first + 1 }, (_, index) => first + index)
+  })
+
+describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
+  it.each(parseSeeds(ROBUSTNESS_SEEDS ?? fixedSeeds[engine]))(
+    'keeps every invariant with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      await expect(runLifetime({ seed, engine, maxShrinks })).resolves.toBeUndefined()
+    },
+  )
+})
