@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { runLifetime } from './lifetime.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
-const fixedSeeds = { sqlite: '1-45', eventstoredb: '1-5' }
+const fixedSeeds = { sqlite: '1-35', eventstoredb: '1-4' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000

@@ -128,6 +128,9 @@ export class System {
 
   /** Delivers a callback as a load balancer would: to the other instance if the preferred one does not take it. */
   async deliver(callback: Callback, preferred: Instance): Promise<void> {
+    while (this.instances.some(({ isInTransition }) => isInTransition)) {
+      await clock.sleep()
+    }
     const isNew = callback.status === 'absent'
     callback.sentAt.push(clock.now())
     const candidates = [...new Set([preferred, ...this.instances])].filter(({ mode }) => mode !== 'down')

@@ -23,6 +23,8 @@ const noResponse = { status: 0, headers: {}, text: '', body: undefined }
 /** One instance of the service. It reaches the vendor and EventStoreDB through proxies, so that it can be cut off. */
 export class Instance {
   mode: 'down' | 'inbox-only' | 'serving' = 'down'
+  /** True during a start or a stop, when the port may be open although the mode is `down`. */
+  isInTransition = false
   #running: { service: RunningService; process: SimulatedProcess; agent: Agent; proxies: TcpProxy[] } | undefined
   #storeProxy: TcpProxy | undefined
   #endOutage: (() => void) | undefined
@@ -54,7 +56,7 @@ export class Instance {
     }
     const { startService } = await loadProduct()
     const process = { hasExited: false, clockErrorMs, log }
-    const service = await currentProcess.run(process, () => startService(env, { inboxOnly: mode === 'inbox-only' }))
+    const service = await this.#transit(process, () => startService(env, { inboxOnly: mode === 'inbox-only' }))
     this.#running = { service, process, proxies, agent: new Agent({ keepAlive: true }) }
     this.mode = mode
   }
@@ -66,11 +68,16 @@ export class Instance {
     const { service, process, agent, proxies } = this.#running
     this.#running = undefined
     this.mode = 'down'
-    await currentProcess.run(process, () => service.stop())
+    await this.#transit(process, () => service.stop())
     process.hasExited = true
     agent.destroy()
     await Promise.all(proxies.map((proxy) => proxy.close()))
     this.endOutage()
+  }
+
+  #transit<Result>(process: SimulatedProcess, work: () => Promise<Result>): Promise<Result> {
+    this.isInTransition = true
+    return currentProcess.run(process, work).finally(() => (this.isInTransition = false))
   }
 
   /** Has the effect of SIGKILL: the files stay as they are at this instant, and nothing more reaches the network. */
