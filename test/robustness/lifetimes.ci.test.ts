@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { runLifetime } from './lifetime.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
-const fixedSeeds = { sqlite: '1-35', eventstoredb: '1-4' }
+/** On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless. */
+const fixedSeeds = { sqlite: '1-35', eventstoredb: '1-3,16' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
