@@ -154,7 +154,7 @@ export class RunTracker {
 
   private updateOpenRun(change: Partial<InstanceRun>): void {
     if (this.openRun) {
-      this.state.runs = this.state.runs.with(-1, { ...this.openRun, ...change })
+      this.state.runs = [...this.state.runs.slice(0, -1), { ...this.openRun, ...change }]
     }
   }
 }
