@@ -22,6 +22,7 @@ import { openLocalLedger, checkStoreExists } from './stores.js'
 interface EraseOptions {
   readonly reason: string
   readonly file?: string
+  readonly column?: string
   readonly mentions?: MentionPolicy
   readonly dryRun?: boolean
 }
@@ -76,15 +77,21 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   }
 }
 
-const listAccounts = async (account: string | undefined, { file, reason, dryRun }: EraseOptions): Promise<readonly AccountFileEntry[]> => {
+const listAccounts = async (
+  account: string | undefined,
+  { file, column, reason, dryRun }: EraseOptions,
+): Promise<readonly AccountFileEntry[]> => {
   if ((account === undefined) === (file === undefined)) {
     throw new UserError('Specify either an account or --file.')
+  }
+  if (column !== undefined && (file === undefined || column.trim() === '')) {
+    throw new UserError('--column must name a column of the table in --file.')
   }
   const problem = account === undefined ? undefined : validateAccountId(account)
   if (problem !== undefined) {
     throw new UserError(`The account ${problem}.`)
   }
-  const accounts = account === undefined ? await readAccounts(file!) : [{ line: 1, account }]
+  const accounts = account === undefined ? await readAccounts(file!, column) : [{ line: 1, account }]
   // The reason is stored with every erasure, so it must not mention any of the accounts. Check this before erasing anything.
   if (!dryRun && accounts.some((listed) => containsAccount(reason, listed.account))) {
     throw new UserError(reasonProblem)

@@ -110,6 +110,7 @@ export const createProgram = (): Command => {
     .description('Erase an account from the ledger while the service is stopped. See docs/how-to/erase-a-person.md')
     .argument('[account]', 'the account ID at the vendor')
     .option('--file <file>', 'erase every account in a file with one account per line, a table with an "account" column, or a JSON array')
+    .option('--column <name>', 'the column or JSON field of --file that has the accounts (required if several could)')
     .requiredOption('--reason <text>', 'the reason for the erasure (stored permanently; do not include the account name)')
     .addOption(
       new Option(

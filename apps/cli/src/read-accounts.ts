@@ -23,17 +23,37 @@ export const validateAccountId = (account: string): string | undefined => {
   return Buffer.byteLength(account) > maxAccountBytes ? `is longer than ${maxAccountBytes} bytes` : undefined
 }
 
+const accountHeader = /^((member[\s_-]*)?accounts?|(用户|主播)?[账帐][号户]|(account|user|用户|[账帐][号户])[\s_-]*ids?):?$/i
+/** Matches the name of a column about a person. */
+const personHeader =
+  /account|user|uid|owner|host|anchor|streamer|subject|person|member|customer|request[eo]r|reporter|applicant|assignee|operator|agent|admin|handler|approver|by$|[账帐][号户]|用户|主播|房主|主体|[人者员]$/i
+/** Matches the name of a column that describes a request. */
+const detailHeader =
+  /^(#|no\.?|nr\.?|row|(ticket|case|request)([\s_-]*(id|no\.?|number))?|(requested|received|created)([\s_-]*(at|on))?)$|(\b|_)(date|time)$|^(notes?|comments?|reason|status)$|(日期|时间|序号|工单|备注|原因|状态)$/i
+
+/** The vaguer the candidate's name is, the fewer other columns are ruled out. */
+const couldAlsoHoldIds = (other: string, candidate: string): boolean => {
+  if (accountHeader.test(candidate)) {
+    return personHeader.test(other) && !detailHeader.test(other)
+  }
+  const mayBeRowNumber = /^ids?:?$/i.test(candidate)
+  return mayBeRowNumber || !detailHeader.test(other)
+}
+
 /**
  * Reads the distinct accounts from a list, a table, or JSON.
+ * @param column the name of the column or field that has the accounts
  * @throws UserError
  */
-export const readAccounts = async (file: string): Promise<readonly AccountFileEntry[]> => {
+export const readAccounts = async (file: string, column?: string): Promise<readonly AccountFileEntry[]> => {
   const entries = await readIdList(file, {
     noun: 'account',
     outcome: 'erased',
-    header: /^((member[\s_-]*)?accounts?|(用户|主播)?[账帐][号户]|(account|user|用户|[账帐][号户])[\s_-]*ids?):?$/i,
+    header: accountHeader,
     shortHeaders: [/^((user|owner|host|主播)(s|[\s_-]*(ids?|account))?|user[\s_-]*names?|uid|用户):?$/i, /^ids?:?$/i],
+    column,
     isStrict: true,
+    couldAlsoHoldIds,
     validate: validateAccountId,
   })
   return entries.map(({ line, id }) => ({ line, account: id }))

@@ -172,3 +172,36 @@ it('warns about the entries that matched nothing', async () => {
 
   expect((await run('erase', '--file', 'list', '--reason', 'x')).stderr).toContain('1 of 2 entries matched nothing (line 3)')
 })
+
+const readAccountsFrom = async (content: string, column?: string) => {
+  const file = join(createLedger().directory, 'list')
+  writeFileSync(file, content)
+  return (await readAccounts(file, column)).map(({ account }) => account)
+}
+
+it.each([
+  ['Ticket,Data subject,Owner\nT-1,anna,ben', 'data subject'],
+  ['Ticket;Betroffener;Owner\nT-1;anna;ben', 'Betroffener'],
+  ['Account,Data subject (ID)\nben,anna', 'Data subject (ID)'],
+  ['Account,Handled by\nanna,ben', 'Account'],
+  ['工单,申请人,主播\n1,anna,ben', '申请人'],
+  ['{"accounts":[{"subject":"anna","owner":"ben"}]}', 'subject'],
+])('reads %j only if --column selects the column', async (content, column) => {
+  await expect(readAccountsFrom(content)).rejects.toThrow('--column')
+  await expect(readAccountsFrom(content, 'missing')).rejects.toThrow('"missing"')
+  expect(await readAccountsFrom(content, column)).toEqual(['anna'])
+})
+
+it.each([
+  'account,requests\nanna,1\nben,1\nTotal,2',
+  'Ticket,account\nT-1,anna\nSubtotal,1\nT-2,ben\nGrand Total,2',
+  '账号,备注\nanna,\nben,\n合计,2人',
+  'user,date\nanna,2026-03-01\nben,2026-03-01\nTOTAL:,',
+  'anna\nben\nTotal: 2',
+])('skips the totals in %j', async (content) => {
+  expect(await readAccountsFrom(content)).toEqual(['anna', 'ben'])
+})
+
+it.each(['total\nben', 'account,date\ntotal,2026-03-01\nben,2026-03-01'])('reads the account named total in %j', async (content) => {
+  expect(await readAccountsFrom(content)).toEqual(['total', 'ben'])
+})

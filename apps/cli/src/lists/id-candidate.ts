@@ -17,8 +17,12 @@ export interface IdKind {
   readonly header: RegExp
   /** Match the short names that could also be real IDs, the most specific first. */
   readonly shortHeaders: readonly RegExp[]
+  /** The name of the column or field that the user selected. It overrides the patterns. */
+  readonly column?: string | undefined
   /** True if a wrong ID does permanent harm. The reader then rejects a file instead of guessing, and never prints its content. */
   readonly isStrict: boolean
+  /** Returns true if the column `other` could hold the IDs instead of `candidate`, which makes the list unclear. */
+  couldAlsoHoldIds?(other: string, candidate: string): boolean
   /** Returns what is wrong with an ID, or undefined if it is valid. */
   validate(id: string): string | undefined
 }
@@ -28,22 +32,34 @@ export class UnclearListError extends Error {
   override readonly name = 'UnclearListError'
 }
 
+/** Returns true if a name can only mean the ID column. */
+export const isIdHeader = (name: string, { column, header }: IdKind): boolean =>
+  column === undefined ? header.test(name) : name.toLowerCase() === column.trim().toLowerCase()
+
 /**
  * Returns the index of the column or field that has the IDs, or -1.
  * @throws UnclearListError if the list is strict and the choice is not certain
  */
-export const findIdColumn = (names: readonly string[], { header, shortHeaders, isStrict, noun }: IdKind): number => {
-  const matches = [header, ...shortHeaders].map((pattern) => names.filter((name) => pattern.test(name))).find((found) => found.length > 0)
-  if (!matches) {
+export const findIdColumn = (names: readonly string[], kind: IdKind): number => {
+  if (kind.column !== undefined) {
+    if (names.filter((name) => isIdHeader(name, kind)).length > 1) {
+      throw new UnclearListError(`Several columns are named ${quoteId(kind.column)}. Rename or remove the others.`)
+    }
+    return names.findIndex((name) => isIdHeader(name, kind))
+  }
+  const bestPattern = [kind.header, ...kind.shortHeaders].find((pattern) => names.some((name) => pattern.test(name)))
+  const index = names.findIndex((name) => bestPattern?.test(name))
+  const candidate = names[index]
+  if (candidate === undefined) {
     return -1
   }
-  const mayBeRowNumber = /^ids?:?$/i.test(matches[0]!) && names.filter((name) => name !== '').length > 1
-  if (isStrict && (matches.length > 1 || mayBeRowNumber)) {
+  const alternatives = names.toSpliced(index, 1).filter((name) => name !== '' && kind.couldAlsoHoldIds?.(name, candidate))
+  if (alternatives.length > 0) {
     throw new UnclearListError(
-      `It is unclear whether the ${noun}s are in ${matches.join(' or ')}. Keep only the right column, and name it "${noun}".`,
+      `It is unclear whether the ${kind.noun}s are in ${[candidate, ...alternatives].map(quoteId).join(' or ')}. Select the column with --column NAME.`,
     )
   }
-  return names.indexOf(matches[0]!)
+  return index
 }
 
 export const quoteId = (id: string): string => JSON.stringify(id.length > 60 ? `${id.slice(0, 60)}…` : id)

@@ -25,7 +25,7 @@ export const readJsonIds = (text: string, kind: IdKind): readonly IdCandidate[] 
   return listItems(document, kind).map((item, index) => {
     const id = findId(item, kind)
     if (id === undefined) {
-      throw new UnclearListError(`JSON item ${index + 1} is neither an ID nor an object with the field "${kind.noun}".`)
+      throw new UnclearListError(`JSON item ${index + 1} is neither an ID nor an object with the field "${kind.column ?? kind.noun}".`)
     }
     return { line: index + 1, location: `item ${index + 1}`, id }
   })
@@ -61,7 +61,8 @@ const listItems = (value: unknown, kind: IdKind): readonly unknown[] => {
   return children.length === 1 && (isNamedList || !kind.isStrict) ? listItems(children[0], kind) : [value]
 }
 
-const isListName = (name: string, kind: IdKind): boolean => /^(items|data|results?)$/i.test(name) || findIdColumn([name], kind) === 0
+const isListName = (name: string, kind: IdKind): boolean =>
+  /^(items|data|results?)$/i.test(name) || findIdColumn([name], { ...kind, column: undefined }) === 0
 
 const findId = (item: unknown, kind: IdKind): string | undefined => {
   const fields = isObject(item) ? Object.entries(item).filter(([, value]) => !isObject(value)) : []

@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/sync'
 import { decodeCsvCell } from '#formats'
 import { printError } from '../run-command.js'
-import { findIdColumn, quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
+import { findIdColumn, isIdHeader, quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 
 interface Row {
   /** The line number, starting at 1. */
@@ -25,7 +25,7 @@ const maxTitleRows = 20
 /**
  * Reads IDs from a table, or from a list with one ID per line. If no header identifies the ID column, the first column is used,
  * unless the list is strict.
- * Skipped title and header rows are reported to the user, in case they contain real IDs.
+ * Skipped title, header, and total rows are reported to the user, in case they contain real IDs.
  * @throws UnclearListError
  */
 export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[] => {
@@ -35,8 +35,13 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const content = declaredDelimiter === undefined ? lines : lines.with(0, '')
   // A header whose first column is `#`, for the row number, is not a comment.
   const body = content.map((line) => line.replace(/^#(?=[,;\t])/, '"#"'))
-  const rows = parseRows(body, declaredDelimiter, kind)
+  const allRows = parseRows(body, declaredDelimiter, kind)
+  const totalRows = new Set(allRows.filter(isTotalRow))
+  const rows = allRows.filter((row) => !totalRows.has(row))
   const header = findHeader(rows, kind)
+  if (!header && kind.column !== undefined) {
+    throw new UnclearListError(`--column must be a name in the table's header, but no column is named ${quoteId(kind.column)}.`)
+  }
   const firstDataRow = header ? header.rowIndex + 1 : countTitleRows(rows)
   const column = header?.column ?? findFirstUsedColumn(rows.slice(firstDataRow))
   // The header appears more than once if several files were concatenated.
@@ -50,6 +55,9 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
     const content = kind.isStrict ? '' : ` (${quoteId(cells.filter((cell) => cell !== '').join(', '))})`
     printError(`Skipping line ${line}${content}, which looks like a ${index === header?.rowIndex ? 'column header' : 'title'}.`)
   }
+  for (const { line } of totalRows) {
+    printError(`Skipping line ${line}, which looks like a total. If it has an ID, put that ID in a file of its own.`)
+  }
   if (rows.some(({ cells }) => cells.length > 1)) {
     printError(`Reading the file as a table with ${kind.noun}s in ${column === 0 ? 'the first column' : `column ${column + 1}`}.`)
   }
@@ -60,6 +68,16 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
 const lineWithMarkup = /[,;，；、]|\s[\s|#]|^[|"'`“‘„«[]|^([-*•]|\d+[.)])\s/
 
 const dateOrTimestamp = /^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})(T\d.*)?$/
+
+const totalLabel =
+  /^((grand |sub-?)?totals?( (count|rows|accounts|users|rooms))?|sum|summe|gesamt|[合总總小][计計]|汇总)([\s:：]+\(?\d.*|[:：])?$/i
+
+/** Detects a spreadsheet's row of totals: a label, followed only by figures. A label without figures counts only in the last row. */
+const isTotalRow = ({ cells }: Row, index: number, rows: readonly Row[]): boolean => {
+  const [label = '', ...figures] = cells.filter((cell) => cell !== '')
+  const isFigure = (cell: string): boolean => /^(\p{Sc}?\d|=|-$)/u.test(cell) && !dateOrTimestamp.test(cell.split(' ')[0]!)
+  return index > 0 && totalLabel.test(label) && figures.every(isFigure) && (figures.length > 0 || index === rows.length - 1)
+}
 
 /** An ID may contain a space or a `|`, so these count as column separators only next to a date. */
 const hasDateColumn = (entry: string): boolean => {
@@ -99,7 +117,7 @@ const assertNothingIsGuessed = (
     }
     if (!isQuoted && lineWithMarkup.test(id)) {
       throw new UnclearListError(
-        `Line ${line} seems to have more than one ${noun}'s ID. Write one ID per line, or add a header with a column named "${noun}". ${quotingHint}`,
+        `Line ${line} seems to have more than one ${noun}'s ID. Write one ID per line, add a header with a column named "${noun}", or select a column with --column NAME. ${quotingHint}`,
       )
     }
   }
@@ -163,7 +181,7 @@ const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell
  */
 const findHeader = (rows: readonly Row[], kind: IdKind): Header | undefined => {
   const firstRows = rows.slice(0, maxTitleRows)
-  const namedRows = firstRows.filter(({ cells }) => cells.some((name) => kind.header.test(name)))
+  const namedRows = firstRows.filter(({ cells }) => cells.some((name) => isIdHeader(name, kind)))
   // Prefer a row with several cells. A single cell such as "Room IDs" may be the table's title rather than its header.
   const namedRow = namedRows.find((row) => countFilledCells(row) > 1) ?? namedRows[0]
   if (namedRow) {
