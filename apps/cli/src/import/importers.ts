@@ -48,7 +48,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
     readFirstEventId: async () => (await Array.fromAsync(store.readAll({ limit: 1, includeForeign: true })))[0]?.id,
-    importLines: createCallbackImporter(receiver, createImportTracker(store, now), now),
+    importLines: createCallbackImporter(receiver, createImportTracker(store, now), now, settings.live.sdkAppId),
     close: () => store.close(),
   }
 }

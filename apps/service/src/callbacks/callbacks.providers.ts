@@ -68,9 +68,9 @@ export const callbackProviders: Provider[] = [
   },
   {
     provide: CALLBACK_IMPORTER,
-    inject: [CALLBACK_RECEIVER, IMPORT_TRACKER, Clock],
-    useFactory: (receiver: CallbackReceiver, importMark: ImportTracker, clock: Clock) =>
-      createCallbackImporter(receiver, importMark, clock.now),
+    inject: [CALLBACK_RECEIVER, IMPORT_TRACKER, Clock, SETTINGS],
+    useFactory: (receiver: CallbackReceiver, importMark: ImportTracker, clock: Clock, { live }: Settings) =>
+      createCallbackImporter(receiver, importMark, clock.now, live.sdkAppId),
   },
   {
     provide: QUARANTINE,

@@ -24,14 +24,14 @@ export type ImportResult =
  *   the caller's credential ID, which the offline command does not have.
  */
 export const createCallbackImporter =
-  ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string) =>
+  ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string, sdkAppId: number) =>
   async (
     lines: readonly string[],
     lineNumbers?: readonly number[],
     importedBy = 'room-ledger import',
   ): Promise<readonly ImportResult[]> => {
     const time = now()
-    const parsedLines = lines.map((line) => parseImportLine(line, time))
+    const parsedLines = lines.map((line) => parseImportLine(line, time, sdkAppId))
     const callbacks = parsedLines.flatMap((line, index) => {
       if ('why' in line) {
         return []

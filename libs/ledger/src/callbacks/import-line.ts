@@ -24,14 +24,18 @@ const authFailureStatuses = [401, 403]
  * Parses one line of an import: an object with a `body`, a bare callback, or a log line that contains a callback. The content of the body
  * is not validated here.
  * @param now the current time in RFC 3339 format. A later `receivedAt` is rejected.
+ * @param sdkAppId the ledger's application. A line that names another one is rejected.
  */
-export const parseImportLine = (text: string, now: string): RawCallback | InvalidLine => {
+export const parseImportLine = (text: string, now: string, sdkAppId?: number): RawCallback | InvalidLine => {
   const line = tryParseJson(text)
   const isNativeFormat =
     isObject(line) && 'body' in line && (Object.keys(line).every((name) => knownFields.includes(name)) || !hasLogFields(text))
   const logged = isNativeFormat ? undefined : extractLoggedCallback(text)
   if (logged?.status !== undefined && authFailureStatuses.includes(logged.status)) {
     return invalid(`the logged request was rejected with ${logged.status}, so it may not have come from the vendor`)
+  }
+  if (sdkAppId !== undefined && (logged?.sdkAppId ?? sdkAppId) !== sdkAppId) {
+    return invalid(`SdkAppid names another application; LIVE_SDK_APP_ID is ${sdkAppId}`)
   }
   if (logged) {
     return validateCallback(logged, now)

@@ -9,6 +9,8 @@ export interface LoggedCallback {
   readonly command?: string | undefined
   readonly clientIp?: string | undefined
   readonly optPlatform?: string | undefined
+  /** The vendor application that sent the callback, if the log names it. */
+  readonly sdkAppId?: number | undefined
   /** The timestamp as the log has it. */
   readonly receivedAt?: string | undefined
   /** The HTTP status of the response to the vendor's request. */
@@ -20,6 +22,9 @@ type Members = readonly (readonly [name: string, value: string])[]
 /** How deep to search for a callback in nested JSON. This allows for several wrappers, such as a proxy, a container, and a log shipper. */
 const maxDepth = 6
 
+/** Matches the application ID in a query string, or in JSON that may itself be escaped. */
+const sdkAppIdPattern = /sdk_?app_?id(?:[\\"':=>[\] ]{1,9}|%3D)(\d+)/i
+
 /**
  * Finds a callback in a log line by its content. The line can be the callback body itself, or an object with the body in any of its fields.
  * That field can hold an object or a string. This covers nginx (with `escape=json` or its default `\x22` escapes), Docker's json-file,
@@ -28,20 +33,24 @@ const maxDepth = 6
  * @returns undefined if the line contains no callback
  */
 export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback | undefined => {
-  const [, prefix = '', json = ''] = /^([^{]{0,200}?)[",\s]{0,9}(\{[^]*\})[^}]{0,200}$/.exec(line) ?? []
-  // CSV doubles each quote inside a cell.
-  const unquoted = json.startsWith('{""') ? json.replaceAll('""', '"') : json
-  const text = tryParseJson(unquoted) === undefined ? unquoted.replace(/(?:\\x[\da-f]{2})+/gi, unescapeBytes) : unquoted
+  const [, prefix = '', json = '', suffix = ''] = /^([^{]{0,1000}?)[",\s]{0,9}(\{[^]*\})([^}]{0,1000})$/.exec(line) ?? []
+  const text = unescapeJson(json)
   if (depth > maxDepth || tryParseJson(text) === undefined) {
     return undefined
   }
   const members = readRawJsonMembers(text)
   const context = readLogContext(members.filter((member) => !isVendorField(member)))
   const receivedAt = context.receivedAt ?? findTimestamp(prefix)
+  const findSdkAppId = (logFields: Members): number | undefined => {
+    const [, digits] = sdkAppIdPattern.exec([prefix, suffix, ...logFields.map((field) => field.join('='))].join('\n')) ?? []
+    return digits === undefined ? undefined : Number(digits)
+  }
   // The command in the body takes precedence over the command in the URL.
   const command = tryParseJson(members.find(([name]) => name === 'CallbackCommand')?.[1] ?? '')
   if (typeof command === 'string') {
-    return { body: withoutShipperFields(text, members), command, receivedAt }
+    // The vendor's own fields are not searched, because users write their text.
+    const sdkAppId = findSdkAppId(members.filter((member) => !isVendorField(member) || /^sdkappid$/i.test(member[0])))
+    return { body: withoutShipperFields(text, members), command, receivedAt, sdkAppId }
   }
   for (const [name, value] of members) {
     const inner = value.startsWith('"') ? (JSON.parse(value) as string) : value
@@ -52,10 +61,23 @@ export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback |
     const isBody = context.command !== undefined && /body$/i.test(name) && isJsonObject(inner)
     const found = extractLoggedCallback(inner, depth + 1) ?? (isBody ? { body: inner } : undefined)
     if (found) {
-      return { ...context, receivedAt, ...omitUndefined(found), body: found.body }
+      const sdkAppId = findSdkAppId(members.filter(([otherName]) => otherName !== name))
+      return { ...context, receivedAt, sdkAppId, ...omitUndefined(found), body: found.body }
     }
   }
   return undefined
+}
+
+/** Removes the escaping that a log has added to a JSON object. */
+const unescapeJson = (json: string): string => {
+  // CSV doubles each quote inside a cell.
+  const text = json.startsWith('{""') ? json.replaceAll('""', '"') : json
+  if (tryParseJson(text) !== undefined) {
+    return text
+  }
+  // A program that encodes the raw body, as PHP's `json_encode` does, logs the object as a JSON string.
+  const decoded = text.includes('\\"') ? tryParseJson(`"${text}"`) : undefined
+  return typeof decoded === 'string' ? unescapeJson(decoded) : text.replace(/(?:\\x[\da-f]{2})+/gi, unescapeBytes)
 }
 
 /** Returns true if a JSON object has fields that a log adds around a callback, such as a timestamp or a URL. */

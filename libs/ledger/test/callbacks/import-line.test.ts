@@ -56,6 +56,8 @@ describe('parseImportLine', () => {
     ['CloudWatch Logs Insights', json({ '@timestamp': '2026-03-01 10:00:00.310', '@message': body }), { receivedAt }],
     ['CloudWatch Logs Insights as CSV', `2026-03-01 10:00:00.310,"${body.replaceAll('"', '""')}",api/stream`, { receivedAt }],
     ['CloudWatch, exported to S3', `${receivedAt} ${body}`, { receivedAt }],
+    ['PHP, with the body as a JSON string', `2026-03-01 18:00:00 收到回调:${json(body)}`, {}],
+    ['PHP, encoded twice', `callback ${json(json(body))} []`, {}],
     ['journald', json({ __REALTIME_TIMESTAMP: `${unixMs}123`, MESSAGE: body }), { receivedAt }],
   ])('extracts the callback and its request details from the log format: %s', (_label, line, expectedFields) => {
     const {
@@ -106,6 +108,23 @@ describe('parseImportLine', () => {
     ['a partial callback from a long line that Docker split', json({ log: body.slice(0, 40), time: receivedAt }), /contains no callback/],
   ])('rejects %s', (_label, line, expectedMessage) => {
     expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(expectedMessage) })
+  })
+
+  it.each<(id: number) => string>([
+    (id) => json({ ...nginx, request_uri: `/hook?SdkAppid=${id}&contenttype=json`, request_body: body }),
+    (id) => json({ log: json({ args: `sdkappid=${id}`, request_body: body }), time: receivedAt }),
+    (id) => json({ time: receivedAt, query: { SdkAppid: String(id) }, payload: body }),
+    (id) => `{"sdk_app_id":${id},${body.slice(1)}`,
+    (id) => `POST /hook?SdkAppid=${id}&Sign=${'a'.repeat(200)} ${json(body)}`,
+    (id) => `${body} url=/hook?SdkAppid=${id}`,
+  ])('accepts only the callbacks of its own application (%#)', (buildLine) => {
+    expect(parseImportLine(buildLine(1400000000), now, 1400000000)).toMatchObject({ body })
+    expect(parseImportLine(buildLine(1400009999), now, 1400000000)).toEqual({ why: expect.stringContaining('SdkAppid') })
+  })
+
+  it('does not mistake text in the body for the application ID', () => {
+    const line = json({ ...nginx, request_body: body.replace('Größe', '?SdkAppid=1400009999') })
+    expect(parseImportLine(line, now, 1400000000)).toHaveProperty('body')
   })
 
   it('searches for a callback at most six levels deep in nested JSON', () => {
