@@ -122,11 +122,17 @@ export const runPusher = async <Payload>(
       return streak
     })
   }
+  /** The number of items per delivery. It halves when the target finds a batch too large, and then grows by one with each success. */
+  let batchSize = batch
   /** Returns true if the target accepted the items. */
   const deliver = async (items: readonly DeliveryItem<Payload>[]): Promise<boolean> => {
     const outcome = await send(items)
     if (outcome.ok) {
+      batchSize = Math.min(batch, batchSize + 1)
       handleSuccess(items)
+    } else if (outcome.why === '413' && items.length > 1) {
+      // The items stay pending, so the next dispatch sends them again at once.
+      batchSize = Math.min(batchSize, Math.floor(items.length / 2))
     } else {
       handleFailure(items, outcome)
     }
@@ -154,8 +160,8 @@ export const runPusher = async <Payload>(
         tracker.advanceLane(lane, page.cursor)
       }
     }
-    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(tracker.state(), currentTime()); from += batch) {
-      if (!(await deliver(items.slice(from, from + batch)))) {
+    while (items.length > 0 && !signal.aborted && !isTargetThrottled(tracker.state(), currentTime())) {
+      if (!(await deliver(items.splice(0, batchSize)))) {
         return
       }
     }
@@ -181,7 +187,7 @@ export const runPusher = async <Payload>(
       } else {
         blockedLanes.add(lane)
       }
-      if (selected.length === batch) {
+      if (selected.length === batchSize) {
         break
       }
     }

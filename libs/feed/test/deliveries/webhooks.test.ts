@@ -15,7 +15,12 @@ import {
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
 /** Registers a webhook for all events in the store, with short retry delays. */
-const createFixture = async (store: EventStore, getStatus: (eventId: string) => number, retryAfter?: number) => {
+const createFixture = async (
+  store: EventStore,
+  getStatus: (eventId: string, body: string) => number,
+  retryAfter?: number,
+  batch?: number,
+) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
@@ -23,9 +28,9 @@ const createFixture = async (store: EventStore, getStatus: (eventId: string) => 
   const webhooks = createWebhookDispatcher({
     consumers,
     feed,
-    post: async (_, headers) => {
+    post: async (_, headers, body) => {
       const id = headers['webhook-id']!
-      const status = getStatus(id)
+      const status = getStatus(id, String(body))
       if (status === 204) {
         delivered.push(id)
       }
@@ -38,7 +43,7 @@ const createFixture = async (store: EventStore, getStatus: (eventId: string) => 
     giveUpMs: 200,
   })
   const push = { secrets: [{ secret: generateWebhookSecret(), until: null }], state: 'active' }
-  const target = { url: 'https://example.com/' }
+  const target = { url: 'https://example.com/', ...(batch && { batch }) }
   await consumers.register({ name: 'one', from: 'start', cursor: 'start', types: undefined, createdBy: null, target, push })
   const stop = async () => {
     await webhooks.stop()
@@ -67,6 +72,30 @@ describe('a failing webhook', () => {
     await restartedFixture.webhooks.syncNow()
     await expect.poll(() => restartedFixture.delivered.toSorted()).toEqual(ids)
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(990)
+  })
+
+  it.each([1, 3])('receives smaller batches after a 413, in order, with %i room(s)', async (rooms) => {
+    const store = createMemoryStore()
+    const received: { subject: string; revision: number }[] = []
+    const acceptUpToThree = (_id: string, body: string) => {
+      const events = JSON.parse(body)
+      if (events.length > 3) {
+        return 413
+      }
+      received.push(...events)
+      return 204
+    }
+    const fixture = await createFixture(store, acceptUpToThree, undefined, 500)
+    stop = fixture.stop
+    for (let index = 0; index < 30; index += 1) {
+      await appendEvents(store, `room-${index % rooms}`, buildEvent('OwnerChanged', { id: crypto.randomUUID() }))
+    }
+    await fixture.webhooks.syncNow()
+    await expect.poll(async () => received.length >= 30 || (await fixture.state()).state === 'failed').toBe(true)
+    expect(received).toHaveLength(30)
+    for (const events of Map.groupBy(received, ({ subject }) => subject).values()) {
+      expect(events.map(({ revision }) => revision)).toEqual([...events.keys()])
+    }
   })
 
   it('is marked as failed, and delivers all pending events when it is resumed', async () => {
