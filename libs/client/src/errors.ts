@@ -38,4 +38,19 @@ export class LedgerConnectionError extends Error {
   }
 }
 
+/**
+ * Returns true if `fetch` failed because of the network. The standard reports that as a `TypeError`, and only the wording, which differs
+ * between runtimes, tells it from a programming error. Other implementations use a system error code.
+ */
+export const isNetworkFailure = (error: unknown): boolean => {
+  const { name, message = '', code = '' } = Object(error) as Partial<Record<'name' | 'message' | 'code', string>>
+  return (
+    (name === 'TypeError' &&
+      /fetch failed|failed to fetch|load failed|network|connect|terminated|timed out|stream|sending request/i.test(message)) ||
+    name === 'TimeoutError' ||
+    name === 'AbortError' ||
+    /^(ECONN|ENET|EHOST|ENOTFOUND|EAI_|EPIPE|ETIMEDOUT|UND_ERR_|Connection)/.test(code)
+  )
+}
+
 const isProblem = (body: unknown): body is Problem => typeof body === 'object' && body !== null && 'type' in body && 'detail' in body

@@ -1,5 +1,5 @@
 import type { Client } from 'openapi-fetch'
-import { LedgerConnectionError, LedgerError } from './errors.js'
+import { isNetworkFailure, LedgerConnectionError, LedgerError } from './errors.js'
 import { assertOwnJson } from './foreign-responses.js'
 import type { paths } from './generated/schema.js'
 import type { Route } from './route.js'
@@ -28,10 +28,15 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
   const init = { params: { path, query }, body, headers: toHeaders(headers), signal, parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
     signal?.throwIfAborted()
-    throw cause instanceof LedgerError ? cause : new LedgerConnectionError(cause)
+    throw new LedgerConnectionError(cause)
+  }
+  // A custom `fetch` can throw errors of its own. Next.js, for example, throws one to mark a page as dynamic.
+  const throwFetchError = (cause: unknown): never => {
+    signal?.throwIfAborted()
+    throw isNetworkFailure(cause) ? new LedgerConnectionError(cause) : cause
   }
 
-  const { response, error } = await (http.request as UntypedRequest)(route.method, route.path, init).catch(throwConnectionError)
+  const { response, error } = await (http.request as UntypedRequest)(route.method, route.path, init).catch(throwFetchError)
   if (!response.ok) {
     throw new LedgerError(response, error)
   }

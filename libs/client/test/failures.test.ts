@@ -69,6 +69,14 @@ describe('a client method', () => {
     expect(requests).toHaveLength(1)
   })
 
+  it.each([
+    Object.assign(new Error('Dynamic server usage'), { digest: 'DYNAMIC_SERVER_USAGE' }),
+    new TypeError('token is undefined'),
+    'text',
+  ])("passes on %s from the caller's own fetch unchanged", async (thrown) => {
+    await expect(createScriptedClient(() => Promise.reject(thrown)).ledger.listRooms()).rejects.toBe(thrown)
+  })
+
   it.each(['', '.', '..', undefined])(
     'rejects the path parameter %j, which would send the request to a different route',
     async (roomId) => {
