@@ -1,0 +1,17 @@
+import { describe, expect, it } from 'vitest'
+import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
+
+withRequiredPrograms(['chromium'], 'page translation', () => {
+  describe("the browser's page translation", () => {
+    const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
+
+    it('may not replace the text that the console updates later', async () => {
+      await sendCallbacks(setup.world, buildCreateCallback('hall', 'anna', Date.now()))
+      const owner = (await openConsole(setup.browser, setup.world, '/rooms/hall')).getByText('anna').first()
+
+      expect(await owner.evaluate((element) => element.translate)).toBe(false)
+    })
+  })
+})
