@@ -2763,6 +2763,8 @@ export interface components {
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
+      /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
+      hint?: string
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -2816,6 +2818,8 @@ export interface components {
       nextCursor: string | null
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
+      /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
+      hint?: string
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -2849,6 +2853,13 @@ export interface components {
     BroadcastSeries: {
       /** @description One item per step, including the steps without broadcasts. */
       items: components['schemas']['SeriesItem'][]
+      /**
+       * @description The step that `step=auto` selected.
+       * @enum {string}
+       */
+      step?: 'day' | 'minute' | 'hour'
+      /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
+      hint?: string
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
       /**
@@ -3914,6 +3925,8 @@ export interface components {
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
+      /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
+      hint?: string
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -6877,8 +6890,8 @@ export interface operations {
         from: string
         /** @description The end of the last step. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to: string
-        /** @description Steps begin at each full minute, hour, or day in `zone`. At most 2000 steps. */
-        step: 'minute' | 'hour' | 'day'
+        /** @description Steps begin at each full minute, hour, or day in `zone`. At most 2000 steps. `auto` selects the smallest step within that limit. */
+        step: 'minute' | 'hour' | 'day' | 'auto'
       }
       header?: {
         /**

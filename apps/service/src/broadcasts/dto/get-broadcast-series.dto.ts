@@ -13,9 +13,9 @@ export class GetBroadcastSeriesDto extends IntersectionType(MinPositionDto, Omit
   to!: string
 
   @ApiProperty({
-    enum: [...seriesSteps],
-    description: `Steps begin at each full minute, hour, or day in \`zone\`. At most ${maxSteps} steps.`,
+    enum: [...seriesSteps, 'auto'],
+    description: `Steps begin at each full minute, hour, or day in \`zone\`. At most ${maxSteps} steps. \`auto\` selects the smallest step within that limit.`,
   })
-  @IsIn([...seriesSteps])
-  step!: SeriesStep
+  @IsIn([...seriesSteps, 'auto'])
+  step!: SeriesStep | 'auto'
 }

@@ -3,14 +3,17 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex, SeriesItem } from '#index'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { GetBroadcastSeriesDto } from '../dto/get-broadcast-series.dto.js'
-import { maxSteps, splitIntoSteps } from '../steps.js'
+import { maxSteps, seriesSteps, splitIntoSteps, type SeriesStep } from '../steps.js'
 import { roundDurations } from '../whole-seconds.js'
 
-export interface BroadcastSeries {
+export interface BroadcastSeries extends FilterHint {
   /** One item per step, including the steps without broadcasts. */
   readonly items: readonly SeriesItem[]
+  /** The step that `step=auto` selected. */
+  readonly step?: SeriesStep
 }
 
 export class GetBroadcastSeriesQuery extends Query<BroadcastSeries | ApiErrorResult> {
@@ -29,15 +32,19 @@ export class GetBroadcastSeriesHandler implements IQueryHandler<GetBroadcastSeri
     if (refusal) {
       return refusal
     }
-    const steps = splitIntoSteps(Date.parse(from), Date.parse(to), step, zone)
-    if (!steps) {
-      return {
-        refused: 'bad-field',
-        field: 'step',
-        message: `must divide the period into at most ${maxSteps} steps. Use a longer step or a shorter period`,
+    for (const candidate of step === 'auto' ? seriesSteps : [step]) {
+      const steps = splitIntoSteps(Date.parse(from), Date.parse(to), candidate, zone)
+      if (steps) {
+        await this.roomIndex.loadBroadcasts()
+        const items = roundDurations(await this.roomIndex.calculateBroadcastSeries(steps, Date.now(), options), wholeSeconds)
+        const isEmpty = items.every(({ started, peakOpen }) => started + peakOpen === 0)
+        return { items, ...(step === 'auto' && { step: candidate }), ...explainEmptyResult(options, isEmpty) }
       }
     }
-    await this.roomIndex.loadBroadcasts()
-    return { items: roundDurations(await this.roomIndex.calculateBroadcastSeries(steps, Date.now(), options), wholeSeconds) }
+    return {
+      refused: 'bad-field',
+      field: 'step',
+      message: `must divide the period into at most ${maxSteps} steps. Use a longer step or a shorter period`,
+    }
   }
 }

@@ -6,12 +6,13 @@ import type { Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
 import { roundDurations } from '../whole-seconds.js'
 
-export type BroadcastsPage = Page<Broadcast> & MatchCount & IndexLag & RecordedUntil
+export type BroadcastsPage = Page<Broadcast> & MatchCount & IndexLag & RecordedUntil & FilterHint
 
 export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'>
 
@@ -40,6 +41,10 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     }
     await this.roomIndex.loadBroadcasts()
     const page = this.roomIndex.listBroadcasts({ limit, ...filter })
-    return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds), ...recordedUntil }
+    if (isRefusal(page)) {
+      return page
+    }
+    const items = roundDurations(page.items, options.wholeSeconds)
+    return { ...page, items, ...recordedUntil, ...explainEmptyResult(filter, items.length === 0) }
   }
 }

@@ -5,6 +5,7 @@ import type { Page } from '#ledger'
 import { maxVendorClockLeadMs } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
@@ -12,7 +13,7 @@ import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
 import { roundDurations } from '../whole-seconds.js'
 
 /** @schemaName Summary */
-export type BroadcastSummary = Page<BroadcastTotals> & IndexLag
+export type BroadcastSummary = Page<BroadcastTotals> & IndexLag & FilterHint
 
 /** The maximum number of days in a summary that is grouped by day. */
 const maxDays = 1_100
@@ -61,6 +62,10 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     // Fetch one extra item to detect whether there is another page.
     const totals = from < to ? await this.roomIndex.sumBroadcasts(by, periods, now, { ...options, skip: cursor, limit: limit + 1 }) : []
     const nextCursor = totals.length > limit ? String(cursor + limit) : null
-    return { items: roundDurations(totals.slice(0, limit), options.wholeSeconds), nextCursor }
+    return {
+      items: roundDurations(totals.slice(0, limit), options.wholeSeconds),
+      nextCursor,
+      ...explainEmptyResult(options, totals.length === 0),
+    }
   }
 }

@@ -4,6 +4,7 @@ import { SerializedJson } from '#formats'
 import type { RoomIndex, IndexedRoom, MatchCount } from '#index'
 import { isRefusal, encodeRoomPosition, type Page, type PageCache, type Refusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListRoomsDto } from '../dto/list-rooms.dto.js'
@@ -13,7 +14,7 @@ interface ListedRoom extends IndexedRoom {
   readonly position: string
 }
 
-export type RoomsPage = Page<ListedRoom> & MatchCount & IndexLag & RecordedUntil
+export type RoomsPage = Page<ListedRoom> & MatchCount & IndexLag & RecordedUntil & FilterHint
 
 export class ListRoomsQuery extends Query<SerializedJson<RoomsPage> | Refusal> {
   constructor(readonly options: ListRoomsDto) {
@@ -48,6 +49,6 @@ export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
       return page
     }
     const items = page.items.map((room) => ({ ...room, position: encodeRoomPosition(room.roomId, room.revision) }))
-    return { ...page, items, ...recordedUntil }
+    return { ...page, items, ...recordedUntil, ...explainEmptyResult(filter, items.length === 0) }
   }
 }
