@@ -4,6 +4,7 @@ import { followEvents, type FollowOptions } from './follow-events.js'
 import { rejectForeignResponses } from './foreign-responses.js'
 import { routes } from './generated/routes.js'
 import type { ListArguments, ListItem, ListOperationId, OperationMethods, OperationResult } from './operation-types.js'
+import { readPages, type Page } from './read-pages.js'
 import { sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
 
 export interface LedgerClientOptions {
@@ -17,7 +18,7 @@ export interface LedgerClientOptions {
 
 /** A client with one method for each API endpoint. Each method is named after the endpoint's OpenAPI operation ID. */
 export interface LedgerClient extends OperationMethods {
-  /** Iterates over all items of a paginated list, and fetches each page on demand. */
+  /** Iterates over all items of a paginated list, and fetches each page on demand. Items that move meanwhile come last. */
   paginate<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<ListItem<Id>, void>
   /** Iterates over the pages of a list. Use it if you need fields of a page other than `items`, such as `recordedUntil`. */
   pages<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<OperationResult<Id>, void>
@@ -25,11 +26,6 @@ export interface LedgerClient extends OperationMethods {
   followEvents<Type extends EventType = EventType>(options?: FollowOptions<Type>): AsyncGenerator<FeedEvent<Type>, void>
   /** The underlying openapi-fetch client. It gives access to each response's status and headers. */
   readonly http: HttpClient
-}
-
-interface Page {
-  readonly items: readonly unknown[]
-  readonly nextCursor: string | null
 }
 
 /** Creates a client for Room Ledger's HTTP API. */
@@ -47,12 +43,8 @@ export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions):
     if (!Object.hasOwn(routes, operationId)) {
       throw new TypeError("The first argument must be the name of a list method, such as 'listRooms'.")
     }
-    let cursor = params['cursor']
-    do {
-      const page = (await sendRequest(http, routes[operationId], { ...params, cursor }, options)) as Page
-      cursor = page.nextCursor
-      yield page
-    } while (cursor)
+    const readPage = (pageParams: Params) => sendRequest(http, routes[operationId], pageParams, options) as Promise<Page>
+    yield* readPages(operationId, readPage, params)
   }
 
   async function* paginate(...args: Parameters<typeof pages>): AsyncGenerator<unknown, void> {

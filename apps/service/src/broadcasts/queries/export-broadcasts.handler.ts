@@ -2,9 +2,10 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { CsvOptions } from '#formats'
 import type { RoomIndex } from '#index'
-import { isRefusal } from '#ledger'
+import { isRefusal, type Refusal } from '#ledger'
+import { maxTimestamp, type Broadcast } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
-import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
@@ -31,10 +32,34 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
       return refusal
     }
     await this.roomIndex.loadBroadcasts()
-    const broadcasts = readAllPages((pageRequest) => {
+    const recordedSince = maxTimestamp(this.roomIndex.recordedUntil() ?? '', options.recordedSince ?? '') || undefined
+    const broadcasts = this.readAll(options)
+    if (isRefusal(broadcasts)) {
+      return broadcasts
+    }
+    const isWholeList = options.limit === undefined && options.cursor === undefined
+    const readChanged = () => unwrapOrThrow(this.readAll({ ...options, sort: 'startedAt', recordedSince }))
+    return broadcastsToCsv(isWholeList ? includeMoved(broadcasts, readChanged) : broadcasts, csvOptions)
+  }
+
+  private readAll(options: BroadcastListOptions): AsyncGenerator<Broadcast> | Refusal {
+    return readAllPages((pageRequest) => {
       const page = this.roomIndex.listBroadcasts({ ...options, ...pageRequest, count: false })
       return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds) }
     }, options)
-    return isRefusal(broadcasts) ? broadcasts : broadcastsToCsv(broadcasts, csvOptions)
+  }
+}
+
+/** A broadcast that changes during the download can move to another page. This yields each broadcast once, and the missed ones last. */
+async function* includeMoved(broadcasts: AsyncIterable<Broadcast>, readChanged: () => AsyncIterable<Broadcast>): AsyncGenerator<Broadcast> {
+  const seenKeys = new Set<string>()
+  for (const read of [() => broadcasts, readChanged]) {
+    for await (const broadcast of read()) {
+      const key = `${broadcast.life} ${broadcast.roomId}`
+      if (!seenKeys.has(key)) {
+        seenKeys.add(key)
+        yield broadcast
+      }
+    }
   }
 }
