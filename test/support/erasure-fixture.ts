@@ -13,6 +13,7 @@ import { deriveId } from '../../libs/ledger/src/envelope.js'
 import type { WriteFault } from './faulty-store.js'
 import { engineUnderTest, openTestStore } from './test-store.js'
 import { silentLogger } from './test-logger.js'
+import { withRawView } from './raw-view.js'
 
 export const now = (): string => new Date().toISOString()
 const stamp = { sdkAppId: 1, now }
@@ -24,8 +25,8 @@ export const pollOptions = { interval: 10, timeout: 30_000 }
 export const openErasureFixture = async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
   const testStore = await openTestStore(directory)
-  const connect = async (): Promise<EventStore> => (await openEventStoreDb({ connectionString: testStore.url })).store
-  const store = await (engineUnderTest === 'sqlite' ? openSqliteEventStore(join(directory, 'room-ledger.db')) : connect())
+  const connect = async (): Promise<EventStore> => withRawView((await openEventStoreDb({ connectionString: testStore.url })).store)
+  const store = await (engineUnderTest === 'sqlite' ? openSqliteEventStore(join(directory, 'room-ledger.db')).then(withRawView) : connect())
   const after = await store.head()
   const shutdownController = new AbortController()
   const ledger = createRoomLedger(store, stamp)

@@ -2,7 +2,7 @@ import { expect, onTestFinished } from 'vitest'
 import { chunkForAppend, type EventStore, type JsonObject } from '#store'
 import { erasureRequester, now, type ErasureFixture } from './erasure-fixture.js'
 import { createApiClientEventMetadata, deriveId } from '../../libs/ledger/src/envelope.js'
-import { createAccountErasureService, createRetentionService, LegalHoldService, RewriteRunner, type SettledCheck } from '#ledger'
+import { AccountErasureService, createRetentionService, LegalHoldService, RewriteRunner, type SettledCheck } from '#ledger'
 import { createTestLogger } from './test-logger.js'
 
 export const request = { reason: 'Request 17', by: erasureRequester }
@@ -12,8 +12,8 @@ type RetentionOverrides = Partial<Parameters<typeof createRetentionService>[0]>
 type RunnerDeps = ConstructorParameters<typeof RewriteRunner>[0]
 
 /** Creates an erasure service with a runner of its own. */
-export const createErasuresAlone = (deps: RunnerDeps & Parameters<typeof createAccountErasureService>[0]) =>
-  createAccountErasureService(deps, new RewriteRunner(deps))
+export const createErasuresAlone = (deps: RunnerDeps & ConstructorParameters<typeof AccountErasureService>[0]) =>
+  new AccountErasureService(deps, new RewriteRunner(deps))
 
 /** Creates the services of one process. It does not retry, so a failure acts like a crash. */
 export const createInstance = (
@@ -27,7 +27,7 @@ export const createInstance = (
   const roomIndex = { waitFor: async () => true, listRooms: () => ({ items, nextCursor: null }) } as never
   const runner = new RewriteRunner({ ...deps, ...overrides })
   const retention = createRetentionService({ ...deps, roomIndex, days: 30, scope: 'all', ...overrides }, runner)
-  const erasures = createAccountErasureService({ ...deps, loadCursorEncoder: async () => () => '' }, runner)
+  const erasures = new AccountErasureService({ ...deps, loadCursorEncoder: async () => () => '' }, runner)
   onTestFinished(retention.stop)
   return { runner, erasures, retention, holds: new LegalHoldService({ ...deps, erasures, retention }) }
 }

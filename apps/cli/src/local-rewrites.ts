@@ -1,14 +1,7 @@
 import { createFeed } from '#feed'
-import {
-  createAccountErasureService,
-  createRetentionService,
-  RewriteRunner,
-  type AccountErasureService,
-  type RetentionService,
-} from '#ledger'
+import { AccountErasureService, createRetentionService, RewriteRunner, type RetentionService } from '#ledger'
 import { confirmInboxesOffline } from '#ledger/coverage'
 import type { Settings } from '#platform/settings'
-import { withForeignEvents } from '#store'
 import type { LocalLedger } from './local-receiver.js'
 import { logger } from './logger.js'
 
@@ -30,7 +23,7 @@ export const openLocalRewrites = (
 ): LocalRewrites => {
   const exiting = new AbortController()
   const deps = {
-    store: withForeignEvents(store),
+    store,
     stamp: { sdkAppId, now },
     derivedFiles: [{ rewrite: removeReadModels, rebuild: removeReadModels, compact: async () => undefined }],
     confirmOtherInboxes: () => confirmInboxesOffline(store, dataDir),
@@ -39,7 +32,7 @@ export const openLocalRewrites = (
   }
   const runner = new RewriteRunner(deps)
   const retention = createRetentionService({ ...deps, days: 0 }, runner)
-  const erasures = createAccountErasureService(
+  const erasures = new AccountErasureService(
     { ...deps, adminAccount, recordsOnAir: recordOnAir, loadCursorEncoder: createFeed({ store }).getCursorEncoder },
     runner,
   )

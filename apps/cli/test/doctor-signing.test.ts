@@ -8,6 +8,7 @@ import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
 import { closedAddress } from '../../../test/support/unreachable.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const origin = 'ledger.test/1'
 const now = () => '2026-01-01T00:00:00.000Z'
@@ -15,7 +16,7 @@ let directory: string
 let store: EventStore
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-signing-'))
-  store = await openSqliteEventStore(join(directory, 'ledger.db'))
+  store = withRawView(await openSqliteEventStore(join(directory, 'ledger.db')))
 })
 afterEach(async () => {
   await store.close()

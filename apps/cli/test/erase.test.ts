@@ -9,6 +9,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/on-air-steps.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 import { readAccounts } from '../src/read-accounts.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>
   JSON.stringify({
@@ -61,7 +62,7 @@ it('finishes an interrupted erasure before it drains the inbox, so that a new br
   writeFileSync(join(directory, 'callbacks.ndjson'), oldBroadcast.map((body) => JSON.stringify(body)).join('\n'))
   await run('import', 'callbacks.ndjson')
   const receivedAt = new Date(time + 9_000).toISOString()
-  const store = await openSqliteEventStore(join(directory, 'room-ledger.db'))
+  const store = withRawView(await openSqliteEventStore(join(directory, 'room-ledger.db')))
   await new ErasureJournal(store, () => receivedAt).begin('e1', { account, reason: 'Asked for', by: { kind: 'apiKey', id: 'admin' } })
   await store.close()
   const inbox = new Inbox({ dataDir: directory, maxBytes: 1e6, logger: silentLogger })
@@ -71,7 +72,7 @@ it('finishes an interrupted erasure before it drains the inbox, so that a new br
 
   expect(await run('erase', 'someone-else', '--reason', 'Asked for')).toMatchObject({ code: 0 })
 
-  const reopened = await openSqliteEventStore(join(directory, 'room-ledger.db'))
+  const reopened = withRawView(await openSqliteEventStore(join(directory, 'room-ledger.db')))
   onTestFinished(reopened.close)
   expect(await Array.fromAsync(reopened.readStream(`room-${roomId}`))).toMatchObject([{ type: 'RoomCreated', revision: 0 }])
 })

@@ -13,6 +13,7 @@ import { startDouble, type Double } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, withoutProgress } from './migrate-fixture.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const origin = 'ledger.test/1'
 const now = () => new Date().toISOString()
@@ -26,7 +27,7 @@ const openResources: { stop(): Promise<void> }[] = []
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
-  server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
+  server = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
 })
 afterEach(async () => {
   for (const resource of openResources.splice(0)) {
@@ -49,7 +50,7 @@ const listRoots = (auditLog: AuditLog): string[] =>
   Array.from({ length: auditLog.status().size + 1 }, (_, size) => auditLog.root(size).toString('hex'))
 
 it('preserves every Merkle root and can still sign checkpoints after migrating to EventStoreDB and back', async () => {
-  const source = await openSqliteEventStore(join(directory, 'source.db'))
+  const source = withRawView(await openSqliteEventStore(join(directory, 'source.db')))
   const before = await openAudit(source, 'before')
   expect(await registerSigningKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })
   const streams = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
@@ -69,7 +70,7 @@ it('preserves every Merkle root and can still sign checkpoints after migrating t
   const lastCheckpoint = await before.auditor.checkpointNow()
 
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ difference: undefined })
-  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  const roundTripStore = withRawView(await openSqliteEventStore(join(directory, 'back.db')))
   expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ difference: undefined })
   const roots = listRoots(before.auditLog)
   for (const [name, store] of Object.entries({ server, back: roundTripStore })) {

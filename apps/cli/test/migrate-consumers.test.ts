@@ -10,6 +10,7 @@ import { buildEvent, appendEvents } from '../../../libs/feed/test/fixtures.js'
 import { startDouble } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { withoutProgress } from './migrate-fixture.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const openFeed = (store: EventStore) => {
   const feed = createFeed({ store })
@@ -40,8 +41,8 @@ const openFeed = (store: EventStore) => {
 it('preserves feed consumers and their read positions when migrating from SQLite to EventStoreDB', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const double = await startDouble()
-  const sqliteStore = await openSqliteEventStore(join(directory, 'ledger.db'))
-  const server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
+  const sqliteStore = withRawView(await openSqliteEventStore(join(directory, 'ledger.db')))
+  const server = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
   const before = openFeed(sqliteStore)
   await appendEvents(sqliteStore, ledgerStreamName, buildEvent('LedgerBegun'))
   for (const n of [1, 2, 3, 4, 5, 6]) {

@@ -9,6 +9,7 @@ import { startDouble, type Double } from '../../../test/double/index.js'
 import { feedStart, createFeed } from '#feed'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 let directory: string
 let double: Double
@@ -17,8 +18,8 @@ let server: EventStore
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
-  source = await openSqliteEventStore(join(directory, 'source.db'))
-  server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
+  source = withRawView(await openSqliteEventStore(join(directory, 'source.db')))
+  server = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
   await appendToStreams(
     source,
     Array.from({ length: 120 }, (_, n) => (n % 9 === 8 ? 'auditAccess' : `room-${(n * 7) % 5}`)),
@@ -42,7 +43,7 @@ it('preserves all events when migrating to EventStoreDB and back', async () => {
   await source.append('room-%2F -"é', [createTestEvent(0, { data: edgeCaseData }), createTestEvent(1, { metadata: {} })], 'noStream')
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
 
-  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  const roundTripStore = withRawView(await openSqliteEventStore(join(directory, 'back.db')))
   expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
   expect(await readLogContent(roundTripStore)).toEqual(await readLogContent(source))
   await roundTripStore.close()
@@ -52,7 +53,7 @@ it('copies every event even if the last entry in the log is a stream tombstone',
   await migrateLog(source, server, withoutProgress)
   double.log.tombstone('room-0', 'any')
 
-  const roundTripStore = await openSqliteEventStore(join(directory, 'back.db'))
+  const roundTripStore = withRawView(await openSqliteEventStore(join(directory, 'back.db')))
   expect(await migrateLog(server, roundTripStore, withoutProgress)).toMatchObject({ copied: 120, difference: undefined })
   expect(await readLogContent(roundTripStore)).toEqual(await readLogContent(source))
   await roundTripStore.close()

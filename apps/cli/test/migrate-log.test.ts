@@ -4,6 +4,7 @@ import type { EventStore, RecordedEvent } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { batchByStream, migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const interleavedStreams = ['room-a', 'room-b', 'room-a', 'erasures', 'room-a', 'room-a', 'room-b']
 
@@ -133,7 +134,7 @@ describe('migrateLog', () => {
   })
 
   it('fails verification if the target loses an event', async () => {
-    const lossyStore: EventStore = {
+    const lossyStore: EventStore = withRawView({
       ...target,
       async *readAll(options) {
         for await (const event of target.readAll(options)) {
@@ -142,7 +143,7 @@ describe('migrateLog', () => {
           }
         }
       },
-    }
+    })
     const result = await migrateLog(source, lossyStore, withoutProgress)
     expect([result.source.count, result.target.count]).toEqual([7, 6])
     expect(result.difference).toMatch(/Event 4 of the log/)
@@ -187,7 +188,7 @@ describe('migrateLog', () => {
   })
 
   it("fails when the source's earliest events were deleted and the loss is unacknowledged", async () => {
-    const truncatedStore: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
+    const truncatedStore: EventStore = withRawView({ ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) })
     await expect(migrateLog(truncatedStore, target, withoutProgress)).rejects.toThrow(
       /Nothing was written.*revision 0 of room-a.*POST \/v1\/audit\/restores/,
     )

@@ -18,6 +18,7 @@ import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.hand
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
 import { readConsistencyStub } from './read-consistency-stub.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 describe('a point-in-time query on 1,000 random ledgers', () => {
   const seed = Date.now() % 2 ** 31
@@ -30,7 +31,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
 
   beforeAll(async () => {
     tempDir = await mkdtemp(join(tmpdir(), 'room-ledger-as-of-'))
-    store = await openSqliteEventStore(join(tempDir, 'store.db'))
+    store = withRawView(await openSqliteEventStore(join(tempDir, 'store.db')))
     const append = ({ roomId, events }: RandomLedger) =>
       store.append(
         `room-${roomId}`,

@@ -7,6 +7,7 @@ import type { EventStore } from '#store'
 import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } from '../src/index.js'
 import { registerTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureSigningError, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 describe('a checkpoint signer with external checkpoint storage (a sink)', () => {
   const signCheckpoint = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
@@ -149,7 +150,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     const key = await registerTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
-    const alteredStore: EventStore = {
+    const alteredStore: EventStore = withRawView({
       ...store,
       follow: async function* (options) {
         for await (const batch of store.follow(options)) {
@@ -159,7 +160,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
           }
         }
       },
-    }
+    })
     const signer = await createTestSigner(alteredStore, key)
     await expectCaughtUp(signer.auditLog)
     expect(await captureSigningError(signer)).toMatchObject({
@@ -175,7 +176,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
     await (await createTestSigner(store, key)).checkpointNow()
     let isFirstSubscription = true
-    const alteredOnceStore: EventStore = {
+    const alteredOnceStore: EventStore = withRawView({
       ...store,
       follow: async function* (options) {
         const shouldAlter = isFirstSubscription
@@ -184,7 +185,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
           yield shouldAlter ? { ...batch, events: batch.events.map((event) => ({ ...event, data: { roomId: 'altered' } })) } : batch
         }
       },
-    }
+    })
     const signer = await createTestSigner(alteredOnceStore, key)
     await appendToStreams(store, 'room-d')
     expect(await signer.checkpointNow()).toMatchObject(await computeExpectedRoot(store))

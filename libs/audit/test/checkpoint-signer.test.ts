@@ -7,6 +7,7 @@ import { startDouble } from '../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
 import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 describe('the checkpoint signer', () => {
   it('signs a checkpoint of the whole log on request, and reuses it until the log grows', async () => {
@@ -65,7 +66,7 @@ describe('the checkpoint signer', () => {
 
   const openEsdbTestStore = async (): Promise<EventStore> => {
     const double = await startDouble()
-    const store = await openEsdbStoreWithoutProjections({ connectionString: double.url })
+    const store = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
     onTestFinished(async () => {
       await store.close()
       await double.close()

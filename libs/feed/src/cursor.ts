@@ -147,7 +147,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     if (!ids) {
       return false
     }
-    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1, includeForeign: true }))
+    const [first] = await Array.fromAsync(store.raw.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1 }))
     return first !== undefined && !matchesIdPrefix(ids[0], first)
   }
   const matchesEvent = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
@@ -162,7 +162,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       return erasure && feedStart
     }
     const after = await getMarkerPosition(await findMarkerBefore(recordedAt))
-    for await (const event of store.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix], includeForeign: true })) {
+    for await (const event of store.raw.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix] })) {
       if (isErased(event) && matchesEvent(cursor, event)) {
         return toLocation(event)
       }
@@ -197,7 +197,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
   const locateEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { stream, revision, recordedAt = 0 } = cursor
     const findSearchStart = async (): Promise<bigint> => getMarkerPosition(await findMarkerBefore(recordedAt))
-    const event = await readEventAt(store, stream, revision, findSearchStart)
+    const event = await readEventAt(store.raw, stream, revision, findSearchStart)
     if (typeof event === 'object' && matchesEvent(cursor, event)) {
       return toLocation(event)
     }

@@ -4,6 +4,7 @@ import { roomEventTypes } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const types = ['OwnerChanged', 'RoomUpdated', 'RoomCreated']
 const getRecordingTime = (n: number): string => new Date(1_774_546_156_000 + n).toISOString()
@@ -94,7 +95,7 @@ describe('the backlog count', () => {
   it('includes an event that is recorded but not yet buffered', async () => {
     const store = createMemoryStore()
     const feed = createFeed({
-      store: { ...store, follow: ({ signal } = {}) => store.follow({ prefixes: ['nothing'], ...(signal && { signal }) }) },
+      store: withRawView({ ...store, follow: ({ signal } = {}) => store.follow({ prefixes: ['nothing'], ...(signal && { signal }) }) }),
     })
     const from = await locateOrThrow(feed, 'start')
     await appendEvents(store, 'room-a', buildTimedEvent('OwnerChanged', 1))

@@ -5,6 +5,7 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents, type ReceivedSseEvent } from './fixtures.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const name = 'reader-of-all'
 const types = ['OwnerChanged', 'RoomUpdated']
@@ -17,7 +18,7 @@ const withDelays = (store: EventStore, delays: readonly number[]): EventStore =>
       await new Promise((resolve) => setImmediate(resolve))
     }
   }
-  return {
+  return withRawView({
     ...store,
     append: async (...args) => {
       await pause()
@@ -29,7 +30,7 @@ const withDelays = (store: EventStore, delays: readonly number[]): EventStore =>
       await pause()
       yield* store.readStream(...args)
     },
-  }
+  })
 }
 
 interface Instance {

@@ -3,6 +3,7 @@ import { ConcurrencyExhaustedError, type EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, maxConsumers, maxConsumersPerOwner, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const name = 'one'
 const request = { name, from: 'start', cursor: 'start', types: undefined, createdBy: { kind: 'apiKey', id: 'me' } }
@@ -153,7 +154,7 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
   it('does not let a delayed update for a deleted consumer overwrite the progress of a new consumer with the same name', async () => {
     await consumers.markDelivered(name, await locateEvent(1))
     let reads = 0
-    const interruptedStore: EventStore = {
+    const interruptedStore: EventStore = withRawView({
       ...store,
       async *readStream(stream, options) {
         yield* store.readStream(stream, options)
@@ -165,7 +166,7 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
         await consumers.markDelivered(name, await locateEvent(3))
         await consumers.acknowledge(name, await locateEvent(2))
       },
-    }
+    })
     await openConsumers(interruptedStore).markDelivered(name, await locateEvent(2))
     expect((await consumers.find(name))?.progress).toEqual({ acked: await getCursor(2), delivered: await getCursor(3) })
   })
@@ -211,7 +212,7 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
       await consumers.acknowledge(name, await locateEvent(n))
     }
     let readCount = 0
-    const countingStore: EventStore = {
+    const countingStore: EventStore = withRawView({
       ...store,
       async *readStream(stream, options) {
         for await (const event of store.readStream(stream, options)) {
@@ -221,7 +222,7 @@ describe("the consumer registry, when tracking a consumer's progress", () => {
           yield event
         }
       },
-    }
+    })
     await openConsumers(countingStore).find(name)
     expect(readCount).toBe(1)
   })

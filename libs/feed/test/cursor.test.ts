@@ -13,6 +13,7 @@ import {
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 /** @param rooms For each event, its room ID and the minute at which it is recorded. */
@@ -83,7 +84,7 @@ describe('a feed cursor', () => {
     for (let writeOnRead = 0; writeOnRead < 8; writeOnRead += 1) {
       const store = createMemoryStore()
       let readCount = 0
-      const racingStore: typeof store = {
+      const racingStore: typeof store = withRawView({
         ...store,
         readAll: async function* (options) {
           // A read returns only the events that existed when it started.
@@ -93,7 +94,7 @@ describe('a feed cursor', () => {
           }
           yield* events
         },
-      }
+      })
       const feed = createFeed({ store: racingStore })
       const from = await locateOrThrow(feed, 'start')
       let page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })

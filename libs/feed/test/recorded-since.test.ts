@@ -4,6 +4,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { readPages, buildEvent } from './fixtures.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 const appendEventAt = async (store: EventStore, stream: string, recordedAt: string) => {
@@ -41,7 +42,7 @@ it('finds events by recording time without scanning the whole log', async () => 
     }
   }
   let readCount = 0
-  const countingStore: EventStore = {
+  const countingStore: EventStore = withRawView({
     ...store,
     async *readAll(options) {
       for await (const event of store.readAll(options)) {
@@ -49,7 +50,7 @@ it('finds events by recording time without scanning the whole log', async () => 
         yield event
       }
     },
-  }
+  })
   const feed = createFeed({ store: countingStore, timeIndexStream: 'marks' })
   expect(await readPages(feed, await feed.locateTime(timeAtMinute(250)), {}, 500)).toHaveLength(250)
   readCount = 0

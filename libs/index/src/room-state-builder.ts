@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import type { EventLog, VersionedState, RecordedEvent } from '#store'
+import type { RawEventLog, VersionedState, RecordedEvent } from '#store'
 import {
   currentSchemaVersion,
   evolveRoom,
@@ -43,7 +43,7 @@ const foldChunkSize = 2_000
  * @param loadSnapshot returns the most recently stored snapshot of a room
  */
 export const createRoomStateBuilder = (
-  store: EventLog,
+  store: RawEventLog,
   { cacheSize = 100_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
   loadSnapshot: (roomId: string) => VersionedState<RoomState> | undefined,
 ) => {

@@ -1,11 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
-import { isForeignEvent, StreamAccessDeniedError, type EventLog, type RecordedEvent, type StreamInspection } from '#store'
+import { isForeignEvent, StreamAccessDeniedError, type RawEventLog, type RecordedEvent, type StreamInspection } from '#store'
 import { RoomIndexingError } from './room-change.js'
 import { describeStreamProblem, type StreamProblemKind } from './stream-problems.js'
 
 export interface StreamWatcherDeps {
-  readonly store: EventLog
+  readonly store: RawEventLog
   readonly logger?: Logger | undefined
   /**
    * Rebuilds a room's rows from the current contents of its stream.

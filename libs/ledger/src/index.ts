@@ -28,12 +28,11 @@ export { containsAccount } from './erasure/rules/replace-word.js'
 export { withRemainingSteps, type WithRemainingSteps } from './erasure/remaining-steps.js'
 export { ErasurePlanner } from './erasure/erasure-plan.js'
 export {
-  createAccountErasureService,
+  AccountErasureService,
   type ErasurePreview,
   type ErasureProgress,
   type ErasureCounts,
   type ErasureRequest,
-  type AccountErasureService,
   type RecordedErasure,
 } from './erasure/erasures.js'
 export { getRetentionCutoff } from './retention/expired-data.js'

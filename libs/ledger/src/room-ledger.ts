@@ -223,7 +223,7 @@ const createRoomAggregates = (
   new AggregateStore<RoomState>({
     store,
     initialState: () => initialRoomState,
-    includeForeign: true,
+    evolvesForeignEvents: true,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
     maxWeight: maxCachedItems,

@@ -3,6 +3,7 @@ import { createErasuresAlone } from '../../../test/support/rewrite-fixture.js'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createReconciler, type ReconcilerDeps } from '../src/reconciliation/reconciler.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const now = (): string => new Date().toISOString()
 
@@ -45,7 +46,7 @@ it('does not log the account name when an erasure fails', async () => {
   const shutdown = new AbortController()
   onTestFinished(() => shutdown.abort())
   const erasures = createErasuresAlone({
-    store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
+    store: withRawView({ ...createMemoryStore(), readAll: failInStore, readStream: failInStore }),
     stamp: { sdkAppId: 1, now },
     derivedFiles: [],
     loadCursorEncoder: async () => () => '',

@@ -11,6 +11,7 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { CoverageLog } from '../src/coverage/coverage-log.js'
 import { confirmInboxesOffline, Coverage, hasSilentInstance, RunTracker } from '../src/coverage/index.js'
 import { markRestored } from '../src/history-marks.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const day = 86_400
 const createSharedStore = (): EventStore => ({ ...createMemoryStore(), syncRewrites: async () => -1n })
@@ -222,17 +223,19 @@ describe('a silent instance', () => {
 describe('the cost', () => {
   it('is under 1 MB for an idle day, and the next startup reads only the last heartbeat', async () => {
     const path = join(createDirectory(), 'ledger.db')
-    const store = await openSqliteEventStore(path)
+    const store = withRawView(await openSqliteEventStore(path))
     let eventsRead = 0
-    const { start, pass } = simulate({
-      ...store,
-      async *readStream(...args) {
-        for await (const event of store.readStream(...args)) {
-          eventsRead += 1
-          yield event
-        }
-      },
-    })
+    const { start, pass } = simulate(
+      withRawView({
+        ...store,
+        async *readStream(...args) {
+          for await (const event of store.readStream(...args)) {
+            eventsRead += 1
+            yield event
+          }
+        },
+      }),
+    )
     const instance = await start()
     await pass(day)
     instance.crash()

@@ -9,6 +9,7 @@ import { toMerkleLeaf } from '#audit'
 import { createErasuresAlone } from '../../../test/support/rewrite-fixture.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const { timestamp: now } = createClock()
 const stamp = { sdkAppId: 1, now }
@@ -16,7 +17,7 @@ const by = { kind: 'apiKey', id: 'dpo' } as const
 
 const openStore = async (): Promise<EventStore> => {
   const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-erasures-'))
-  const store = await openSqliteEventStore(join(tempDir, 'store.db'))
+  const store = withRawView(await openSqliteEventStore(join(tempDir, 'store.db')))
   onTestFinished(async () => {
     await store.close()
     rmSync(tempDir, { recursive: true })
@@ -64,7 +65,7 @@ const crashAfter = (store: EventStore, allowedWrites: number): EventStore => {
   return {
     ...store,
     append: async (...args) => (crashIfDue(), store.append(...args)),
-    rewrite: async (events) => (crashIfDue(), store.rewrite!(events)),
+    rewrite: async (events) => (crashIfDue(), store.rewrite(events)),
   }
 }
 

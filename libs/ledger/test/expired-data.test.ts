@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { markForeignEvents } from '#store'
+import { filterForeignEvents } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createApiClientEventMetadata } from '../src/envelope.js'
 import { readExpiredCallbacks } from '../src/retention/expired-data.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 
 it("expires the seat events of a room whose stream contains only another program's events", async () => {
-  const store = markForeignEvents(createMemoryStore(), findEventDefect)
+  const store = filterForeignEvents(createMemoryStore(), findEventDefect)
   const metadata = createApiClientEventMetadata('test', () => '2020-01-01T00:00:00.000Z')
   const createdByRoom = { known: { roomId: 'known', info: {} }, unknown: { hotel: 'x' } }
   for (const [roomId, data] of Object.entries(createdByRoom)) {

@@ -5,6 +5,7 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
 import { createTestReceiver } from './callbacks/receiver.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 const callbackCount = 400
 /** The events occur ten per second, hours before their callbacks are received. */
@@ -82,15 +83,17 @@ describe('a room with a long history', () => {
   it('appends events that arrive in order without rereading the stream or keeping old events in memory', async () => {
     const store = createMemoryStore()
     let readCount = 0
-    const { receive, ledger } = createTestReceiver({
-      ...store,
-      readStream: async function* (...args) {
-        for await (const event of store.readStream(...args)) {
-          readCount += 1
-          yield event
-        }
-      },
-    })
+    const { receive, ledger } = createTestReceiver(
+      withRawView({
+        ...store,
+        readStream: async function* (...args) {
+          for await (const event of store.readStream(...args)) {
+            readCount += 1
+            yield event
+          }
+        },
+      }),
+    )
     for (let n = 0; n < callbackCount; n += 1) {
       await receive({ command: '', body: buildBody(n), receivedFrom: '127.0.0.1' })
     }

@@ -60,7 +60,7 @@ describe('the minimum-release mark', () => {
     await older.assertWritable()
     await raiseMinimumRelease(await open(), future)
     await expect(older.assertWritable()).rejects.toThrow('0.100.0 or later')
-    await expect(older.rewrite!([])).rejects.toThrow('0.100.0 or later')
+    await expect(older.rewrite([])).rejects.toThrow('0.100.0 or later')
   })
 
   it('moves a SQLite file to format 3, which survives a compaction and a write check', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { toMerkleLeaf } from '#audit'
-import { markForeignEvents, type EventStore, type RecordedEvent } from '#store'
+import { filterForeignEvents, type EventStore, type RecordedEvent } from '#store'
 import {
   expectErasuresRecorded,
   forEachWrite,
@@ -86,7 +86,7 @@ describe('a room that takes several pages', () => {
     let created: Promise<string> | undefined
     const rewrite: EventStore['rewrite'] = (replacements) => {
       created ??= fixture.recordFact(`live_${account}`, 'RoomCreated', { owner: 'carla', info: {} })
-      return store.rewrite!(replacements)
+      return store.rewrite(replacements)
     }
     expect(await createInstance(fixture, { ...store, rewrite }).erasures.erase({ ...request, account })).toMatchObject({ events: 520 })
     await created
@@ -100,7 +100,7 @@ it('does not empty a room that is created again just before the write', async ()
   await fixture.recordLife('show', 'anna')
   const rewrite: EventStore['rewrite'] = async (replacements) => {
     await fixture.recordFact('show', 'RoomCreated', { owner: 'anna', info: {} })
-    return store.rewrite!(replacements)
+    return store.rewrite(replacements)
   }
   createInstance(fixture, { ...store, rewrite }, ['show'], { scope: 'rooms' }).retention.start()
   await expect.poll(() => fixture.derivedFileCalls.isCompacted, pollOptions).toBe(true)
@@ -122,7 +122,7 @@ it('searches the log once to erase a viewer, and then reads only their own gifts
     Array.from({ length: 3_000 }, (_, index) => toGift(index % 1_000 === 7 ? account : 'ben')),
   )
   let eventsRead = 0
-  const countingStore = markForeignEvents(store, () => void (eventsRead += 1))
+  const countingStore = filterForeignEvents(store, () => void (eventsRead += 1))
 
   expect(await createInstance(fixture, countingStore).erasures.erase({ ...request, account })).toMatchObject({ events: 3 })
   expect(eventsRead).toBeLessThan(3_000 + 3 * eventsPerPage)
@@ -131,7 +131,7 @@ it('searches the log once to erase a viewer, and then reads only their own gifts
 it('never writes to a stream that has only the events of another application, and logs what retention emptied', async () => {
   const fixture = await openErasureFixture()
   const { account } = fixture
-  const store = markForeignEvents(fixture.store, findEventDefect)
+  const store = filterForeignEvents(fixture.store, findEventDefect)
   const foreignStreams = ['room-102', `room-${account}`, 'onAir-show', 'callbackKept-Hotel']
   for (const stream of foreignStreams) {
     await appendDrafts(store, stream, [['CallbackKept', { guest: account }, 0]])

@@ -9,6 +9,7 @@ import { getIdempotencyStreamName, deriveOperationId } from '../src/operations/i
 import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 type Request = Omit<OperationRequest, 'callVendor'>
 
@@ -30,7 +31,7 @@ const setUp = () => {
       throw new StoreUnavailableError('away')
     }
   }
-  const store: EventStore = {
+  const store: EventStore = withRawView({
     ...memoryStore,
     append: async (stream, events, expected) => {
       throwIfUnavailable()
@@ -42,7 +43,7 @@ const setUp = () => {
       throwIfUnavailable()
       yield* memoryStore.readStream(...args)
     },
-  }
+  })
   const now = () => new Date().toISOString()
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []

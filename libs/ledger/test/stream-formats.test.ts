@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createNonRoomEvent, markForeignEvents } from '#store'
+import { createNonRoomEvent, filterForeignEvents } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createMassDeletionHold } from '../src/drift/drift-hold.js'
 import { findEventDefect } from '../src/open/find-defect.js'
@@ -10,7 +10,7 @@ it.each([
   ['ends a hold with a decision that an earlier release replaced with the alias of an erased account', 'erased:12', 'running'],
   ['keeps a hold when the decision is unknown', 'postpone', 'held'],
 ])('%s', async (_title, decision, state) => {
-  const store = markForeignEvents(createMemoryStore(), findEventDefect)
+  const store = filterForeignEvents(createMemoryStore(), findEventDefect)
   const hold = createMassDeletionHold(store, now)
   await hold.hold({ looked: 2, roomIds: ['first', 'second'] })
 

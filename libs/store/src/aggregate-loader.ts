@@ -68,8 +68,8 @@ export class AggregateLoader<State> {
   /** Applies one or more events to a state. */
   fold({ state }: VersionedState<State>, events: readonly RecordedEvent[]): VersionedState<State> {
     const { revision, position } = events.at(-1)!
-    const { evolve, includeForeign } = this.#options
-    return { state: evolve(state, includeForeign ? events : events.filter((event) => !isForeignEvent(event))), revision, position }
+    const { evolve, evolvesForeignEvents } = this.#options
+    return { state: evolve(state, evolvesForeignEvents ? events : events.filter((event) => !isForeignEvent(event))), revision, position }
   }
 
   /** Calls `onTruncated`, at most once per stream. */
@@ -114,7 +114,7 @@ export class AggregateLoader<State> {
     const skipsHistory = lastEventOnly && start.revision < 0
     const range = skipsHistory ? ({ direction: 'backwards', limit: 1 } as const) : { from: start.revision + 1 }
     // Foreign events count toward the revision that the next append must expect.
-    const events = store.readStream(stream, { ...range, includeForeign: true })
+    const events = store.raw.readStream(stream, range)
 
     let current = start
     let batch: RecordedEvent[] = []

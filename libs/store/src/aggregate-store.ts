@@ -265,7 +265,7 @@ export class AggregateStore<State> {
     if (current.revision >= actualRevision) {
       return current
     }
-    if ((await waitForRevision(this.#store, stream, actualRevision)) === 'readable') {
+    if ((await waitForRevision(this.#store.raw, stream, actualRevision)) === 'readable') {
       return this.#loader.load(stream)
     }
     // The server hides the events, but the next append must still expect their revision.

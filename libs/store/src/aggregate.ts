@@ -20,7 +20,7 @@ export interface AggregateDefinition<State> {
   /** Set this if the state depends only on the stream's last event. A cache miss then reads only that event. Default: false. */
   readonly lastEventOnly?: boolean
   /** Set this if `evolve` must see foreign events, to tell their revisions from those of missing events. Default: false. */
-  readonly includeForeign?: boolean
+  readonly evolvesForeignEvents?: boolean
   /** How to shrink the state of a long stream. Default: `noCompaction`. */
   readonly compaction?: Compaction<State>
 }

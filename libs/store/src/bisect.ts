@@ -1,5 +1,5 @@
 import type { RecordedEvent } from './event.js'
-import type { StreamReader } from './skip-foreign-events.js'
+import type { EventLog } from './event-store.js'
 
 /**
  * Runs a binary search over a stream.
@@ -8,7 +8,7 @@ import type { StreamReader } from './skip-foreign-events.js'
  * @returns The revision of the first event for which `isBefore` is false, or the stream's next revision if there is no such event.
  * @throws StoreUnavailableError
  */
-export const bisectStream = async (store: StreamReader, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {
+export const bisectStream = async (store: EventLog, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {
   const [last] = await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 }))
   let low = 0
   let high = last ? last.revision + 1 : 0

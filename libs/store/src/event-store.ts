@@ -20,12 +20,7 @@ export type AppendResult =
       readonly actual: number
     }
 
-export interface ForeignEventOptions {
-  /** Also returns the events that other programs wrote to the ledger's streams. See `filterForeignEvents`. Default: false. */
-  readonly includeForeign?: boolean
-}
-
-export interface ReadStreamOptions extends ForeignEventOptions {
+export interface ReadStreamOptions {
   readonly direction?: 'forwards' | 'backwards'
   /** The first revision to return (inclusive). Default: the first event when reading forward, and the last when reading backward. */
   readonly from?: number
@@ -38,7 +33,7 @@ export interface ReadStreamOptions extends ForeignEventOptions {
   readonly neededRevisions?: readonly number[] | undefined
 }
 
-export interface ReadAllOptions extends ForeignEventOptions {
+export interface ReadAllOptions {
   /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
   /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
@@ -46,7 +41,7 @@ export interface ReadAllOptions extends ForeignEventOptions {
   readonly limit?: number
 }
 
-export interface FollowOptions extends ForeignEventOptions {
+export interface FollowOptions {
   /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
   /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
@@ -197,8 +192,8 @@ export interface ExclusiveAccess {
   readonly compact: () => Promise<void>
 }
 
-/** The capability to change or copy recorded history, for erasure, retention, and migration. */
-export interface HistoryEditing {
+/** Changes or copies recorded history, for erasure, retention, and migration. */
+interface HistoryEditing {
   /**
    * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. The
    * change is atomic, and can block other work, so pass few events.
@@ -227,8 +222,8 @@ export interface HistoryEditing {
   ) => Promise<AppendResult>
 }
 
-/** The read-only part of an event store. Read models need only this interface. */
-export interface EventLog extends Partial<StreamRestrictions>, Partial<SharedAccess> {
+/** The read methods that `EventLog` and `RawEventLog` share. */
+export interface LogReader extends Partial<StreamRestrictions>, Partial<SharedAccess> {
   /** The name of the storage engine, for logs and test output. */
   readonly engine: string
 
@@ -259,11 +254,7 @@ export interface EventLog extends Partial<StreamRestrictions>, Partial<SharedAcc
   close(): Promise<void>
 }
 
-/**
- * The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`), and implements each capability
- * completely or not at all.
- */
-export interface EventStore extends EventLog, Partial<ExclusiveAccess>, Partial<HistoryEditing> {
+interface LogWriter extends HistoryEditing, Partial<ExclusiveAccess> {
   /**
    * True if the store always detects a duplicate event ID when the expected revision is `any`. EventStoreDB detects such a duplicate only
    * while the ID is in its in-memory cache. With a specific expected revision, it always detects duplicates.
@@ -292,9 +283,30 @@ export interface EventStore extends EventLog, Partial<ExclusiveAccess>, Partial<
   assertWritable(): Promise<void>
 }
 
-export const canHideEvents = <Log extends EventLog>(log: Log): log is Log & StreamRestrictions => log.inspectStream !== undefined
+/** A log whose reads include foreign events, which other programs wrote to the ledger's streams. */
+export interface RawEventLog extends LogReader {
+  /** Makes it a compile error to pass an `EventLog`, which would skip events. */
+  readonly raw?: never
+}
 
-export const isSharedStore = <Log extends EventLog>(log: Log): log is Log & SharedAccess => log.syncRewrites !== undefined
+/**
+ * The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`), and implements each capability
+ * completely or not at all.
+ */
+export interface RawEventStore extends RawEventLog, LogWriter {}
+
+/** A log whose reads leave out foreign events. See `filterForeignEvents`. */
+export interface EventLog extends LogReader {
+  /** The same log with its foreign events, which have `foreign` set. Read models, audit, migration, and erasure need every event. */
+  readonly raw: RawEventLog
+}
+
+/** The store that features use. */
+export interface EventStore extends EventLog, LogWriter {}
+
+export const canHideEvents = <Log extends LogReader>(log: Log): log is Log & StreamRestrictions => log.inspectStream !== undefined
+
+export const isSharedStore = <Log extends LogReader>(log: Log): log is Log & SharedAccess => log.syncRewrites !== undefined
 
 /** The store is unreachable or cannot write. Clients get a 503 response. */
 export class StoreUnavailableError extends Error {

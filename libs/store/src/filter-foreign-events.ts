@@ -1,8 +1,6 @@
-import type { EventLog, FollowOptions, LogBatch } from './event-store.js'
+import type { EventLog, RawEventLog } from './event-store.js'
 import type { RecordedEvent } from './event.js'
-import { markForeignEvents } from './mark-foreign-events.js'
-import { readMatchingFromLog } from './read-matching.js'
-import { isForeignEvent, readOwnEvents } from './skip-foreign-events.js'
+import { readMatchingFromLog, readMatchingFromStream } from './read-matching.js'
 
 /**
  * Leaves out the events that other programs wrote to the ledger's streams, so that features can trust every event that they read. Foreign
@@ -11,35 +9,38 @@ import { isForeignEvent, readOwnEvents } from './skip-foreign-events.js'
  *
  * @param findDefect Returns the reason why the event could not have come from the ledger, or undefined if the event is valid.
  */
-export const filterForeignEvents = <Store extends EventLog>(
+export const filterForeignEvents = <Store extends RawEventLog>(
   store: Store,
   findDefect: (event: RecordedEvent) => string | undefined,
-): Store => {
-  const marked = markForeignEvents(store, findDefect)
+): Omit<Store, 'raw'> & EventLog => {
   const isOwn = (event: RecordedEvent): boolean => findDefect(event) === undefined
-
-  async function* followOwnEvents(options: FollowOptions): AsyncGenerator<LogBatch> {
-    for await (const batch of marked.follow(options)) {
-      yield { ...batch, events: batch.events.filter((event) => !isForeignEvent(event)) }
-    }
+  const mark = (event: RecordedEvent): RecordedEvent => {
+    const foreign = findDefect(event)
+    return foreign === undefined ? event : { ...event, foreign }
   }
 
-  const reads: Pick<EventLog, 'readStream' | 'readAll' | 'follow'> = {
-    readStream: (stream, options = {}) =>
-      options.includeForeign ? marked.readStream(stream, options) : readOwnEvents(store, stream, options, isOwn),
-    readAll: (options = {}) =>
-      options.includeForeign ? marked.readAll(options) : readMatchingFromLog((range) => store.readAll(range), options, isOwn),
-    follow: (options = {}) => (options.includeForeign ? marked.follow(options) : followOwnEvents(options)),
+  const raw: RawEventLog = {
+    ...store,
+    readStream: (stream, options) => mapAsync(store.readStream(stream, options), mark),
+    readAll: (options) => mapAsync(store.readAll(options), mark),
+    follow: (options) => mapAsync(store.follow(options), (batch) => ({ ...batch, events: batch.events.map(mark) })),
+    last: async (prefixes) => {
+      const event = await store.last(prefixes)
+      return event && mark(event)
+    },
   }
-  return { ...marked, ...reads }
+  const filtered: EventLog = {
+    ...raw,
+    raw,
+    readStream: (stream, options = {}) => readMatchingFromStream(store, stream, options, isOwn),
+    readAll: (options = {}) => readMatchingFromLog((range) => store.readAll(range), options, isOwn),
+    follow: (options) => mapAsync(store.follow(options), (batch) => ({ ...batch, events: batch.events.filter(isOwn) })),
+  }
+  return { ...store, ...filtered }
 }
 
-/** Returns a view whose reads include foreign events, with `foreign` set. Audit, migration, erasure, and diagnostics need every event. */
-export const withForeignEvents = <Store extends EventLog>(store: Store): Store => {
-  const reads: Pick<EventLog, 'readStream' | 'readAll' | 'follow'> = {
-    readStream: (stream, options) => store.readStream(stream, { includeForeign: true, ...options }),
-    readAll: (options) => store.readAll({ includeForeign: true, ...options }),
-    follow: (options) => store.follow({ includeForeign: true, ...options }),
+async function* mapAsync<Item>(items: AsyncIterable<Item>, transform: (item: Item) => Item): AsyncGenerator<Item> {
+  for await (const item of items) {
+    yield transform(item)
   }
-  return { ...store, ...reads }
 }

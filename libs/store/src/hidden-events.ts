@@ -1,12 +1,11 @@
-import { StreamAccessDeniedError, type EventLog } from './event-store.js'
+import { StreamAccessDeniedError, type LogReader, type RawEventLog } from './event-store.js'
 import type { RecordedEvent } from './event.js'
-import { withForeignEvents } from './filter-foreign-events.js'
 
 /**
  * Reads one stream's events by scanning the log. This is slow, but it finds events that `readStream` cannot return because of a deletion, a
  * retention limit, or an ACL. It cannot find events that a scavenge has removed.
  */
-export async function* readStreamFromLog(store: EventLog, stream: string, after = -1n, limit = Infinity): AsyncGenerator<RecordedEvent> {
+export async function* readStreamFromLog(store: LogReader, stream: string, after = -1n, limit = Infinity): AsyncGenerator<RecordedEvent> {
   let remaining = limit
   for await (const event of store.readAll({ after, prefixes: [stream] })) {
     if (event.stream !== stream) {
@@ -27,12 +26,12 @@ export async function* readStreamFromLog(store: EventLog, stream: string, after 
  * @throws StoreUnavailableError
  */
 export const readVisibleEventAt = async (
-  store: EventLog,
+  store: RawEventLog,
   stream: string,
   revision: number,
 ): Promise<RecordedEvent | 'hidden' | undefined> => {
   try {
-    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1, includeForeign: true }))
+    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
     if (event?.revision === revision) {
       return event
     }
@@ -53,7 +52,7 @@ export const readVisibleEventAt = async (
  * @throws StoreUnavailableError
  */
 export const readEventAt = async (
-  store: EventLog,
+  store: RawEventLog,
   stream: string,
   revision: number,
   findSearchStart: () => Promise<bigint> = async () => -1n,
@@ -62,7 +61,7 @@ export const readEventAt = async (
   if (visibleEvent !== 'hidden') {
     return visibleEvent
   }
-  for await (const event of readStreamFromLog(withForeignEvents(store), stream, await findSearchStart())) {
+  for await (const event of readStreamFromLog(store, stream, await findSearchStart())) {
     if (event.revision >= revision) {
       return event.revision === revision ? event : 'scavenged'
     }

@@ -7,16 +7,9 @@
 export { createDeduplicatingAppender, type DeduplicatingAppender } from './append-once.js'
 export { assertAppendable, checkAppend, chunkForAppend } from './append-rules.js'
 export { createNonRoomEvent } from './non-room-event.js'
-export { filterForeignEvents, withForeignEvents } from './filter-foreign-events.js'
+export { filterForeignEvents } from './filter-foreign-events.js'
 export { readMatchingFromLog } from './read-matching.js'
-export { markForeignEvents } from './mark-foreign-events.js'
-export {
-  appendPastForeignEvents,
-  isForeignEvent,
-  readFirstOwnEvent,
-  readLastOwnEvent,
-  withoutForeignEvents,
-} from './skip-foreign-events.js'
+export { appendPastForeignEvents, isForeignEvent, readFirstOwnEvent, readLastOwnEvent } from './skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
 export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './minimum-release.js'
 export { getStreamPrefix } from './stream-prefix.js'

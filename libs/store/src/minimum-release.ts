@@ -54,19 +54,14 @@ export const assertReleaseCanRead = async (log: EventLog): Promise<void> => {
  * Guards a store that a newer instance may write to. The write check fails once the mark is above this release, and so does every rewrite,
  * because a rewrite cannot be undone.
  */
-export const withMinimumReleaseChecks = (store: EventStore): EventStore => {
-  const { rewrite } = store
-  return {
-    ...store,
-    assertWritable: async () => {
-      await store.assertWritable()
-      await assertReleaseCanRead(store)
-    },
-    ...(rewrite && {
-      rewrite: async (...args) => {
-        await assertReleaseCanRead(store)
-        return rewrite(...args)
-      },
-    }),
-  }
-}
+export const withMinimumReleaseChecks = (store: EventStore): EventStore => ({
+  ...store,
+  assertWritable: async () => {
+    await store.assertWritable()
+    await assertReleaseCanRead(store)
+  },
+  rewrite: async (events) => {
+    await assertReleaseCanRead(store)
+    return store.rewrite(events)
+  },
+})

@@ -1,4 +1,4 @@
-import type { ReadAllOptions } from './event-store.js'
+import type { LogReader, ReadAllOptions, ReadStreamOptions } from './event-store.js'
 import type { RecordedEvent } from './event.js'
 
 /** Reads the matching events from the log. Only they count toward the limit, so the log is read again if too few events matched. */
@@ -24,5 +24,34 @@ export async function* readMatchingFromLog(
     }
     // Double the page size, so that a long run of other events takes only a few reads.
     limit = readCount * 2
+  }
+}
+
+/** Like `readMatchingFromLog`, for one stream. */
+export async function* readMatchingFromStream(
+  store: LogReader,
+  stream: string,
+  options: ReadStreamOptions,
+  isMatch: (event: RecordedEvent) => boolean,
+): AsyncGenerator<RecordedEvent> {
+  const step = options.direction === 'backwards' ? -1 : 1
+  let remaining = options.limit ?? Infinity
+  let page = options
+  for (;;) {
+    let readCount = 0
+    let nextRevision = -1
+    for await (const event of store.readStream(stream, page)) {
+      readCount += 1
+      nextRevision = event.revision + step
+      if (remaining > 0 && isMatch(event)) {
+        remaining -= 1
+        yield event
+      }
+    }
+    if (remaining === 0 || readCount !== page.limit || nextRevision < 0) {
+      return
+    }
+    // Double the page size, so that a long run of other events takes only a few reads.
+    page = { ...options, from: nextRevision, limit: readCount * 2 }
   }
 }

@@ -1,53 +1,18 @@
-import type { AppendResult, EventLog, EventStore, ReadStreamOptions } from './event-store.js'
+import type { AppendResult, EventLog, EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
-
-export type StreamReader = Pick<EventLog, 'readStream'>
 
 const maxAppendAttempts = 20
 
-/** Returns true if another program wrote the event. See `markForeignEvents`. */
+/** Returns true if another program wrote the event. See `filterForeignEvents`. */
 export const isForeignEvent = ({ foreign }: RecordedEvent): boolean => foreign !== undefined
 
-/** Leaves out foreign events again, for code that otherwise works on the view from `withForeignEvents`. */
-export const withoutForeignEvents = (store: StreamReader): StreamReader => ({
-  readStream: (stream, options = {}) => readOwnEvents(store, stream, options),
-})
-
 /** Returns the first event that the ledger itself wrote to the stream, or undefined if there is none. */
-export const readFirstOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
-  (await Array.fromAsync(readOwnEvents(store, stream, { limit: 1 })))[0]
+export const readFirstOwnEvent = async (store: EventLog, stream: string): Promise<RecordedEvent | undefined> =>
+  (await Array.fromAsync(store.readStream(stream, { limit: 1 })))[0]
 
 /** Returns the last event that the ledger itself wrote to the stream, or undefined if there is none. */
-export const readLastOwnEvent = async (store: StreamReader, stream: string): Promise<RecordedEvent | undefined> =>
-  (await Array.fromAsync(readOwnEvents(store, stream, { direction: 'backwards', limit: 1 })))[0]
-
-export async function* readOwnEvents(
-  store: StreamReader,
-  stream: string,
-  options: ReadStreamOptions,
-  isOwn = (event: RecordedEvent): boolean => !isForeignEvent(event),
-): AsyncGenerator<RecordedEvent> {
-  const step = options.direction === 'backwards' ? -1 : 1
-  let remaining = options.limit ?? Infinity
-  let page = options
-  for (;;) {
-    let readCount = 0
-    let nextRevision = -1
-    for await (const event of store.readStream(stream, page)) {
-      readCount += 1
-      nextRevision = event.revision + step
-      if (remaining > 0 && isOwn(event)) {
-        remaining -= 1
-        yield event
-      }
-    }
-    if (remaining === 0 || readCount !== page.limit || nextRevision < 0) {
-      return
-    }
-    // Double the page size, so that a long run of foreign events takes only a few reads.
-    page = { ...options, from: nextRevision, limit: readCount * 2 }
-  }
-}
+export const readLastOwnEvent = async (store: EventLog, stream: string): Promise<RecordedEvent | undefined> =>
+  (await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 })))[0]
 
 /**
  * Appends with optimistic concurrency, but does not count foreign events as a conflict.
@@ -68,7 +33,7 @@ export const appendPastForeignEvents = async (
       return result
     }
     const previous = expected
-    for await (const event of store.readStream(stream, { from: previous + 1, includeForeign: true })) {
+    for await (const event of store.raw.readStream(stream, { from: previous + 1 })) {
       if (!isForeignEvent(event)) {
         return result
       }

@@ -60,7 +60,7 @@ export class StreamTail {
 
   /** Starts over with only the stream's last event, and returns its revision. */
   async #readLastEvent(): Promise<number> {
-    const [last] = await Array.fromAsync(this.#store.readStream(this.#stream, { direction: 'backwards', limit: 1, includeForeign: true }))
+    const [last] = await Array.fromAsync(this.#store.raw.readStream(this.#stream, { direction: 'backwards', limit: 1 }))
     this.#ids.clear()
     this.#anchor = last
     this.#oldest = last
@@ -72,8 +72,8 @@ export class StreamTail {
 
   async #readOlderEvents(isLimit: SearchLimit): Promise<void> {
     while (this.#oldest && this.#oldest.revision > 0 && !isLimit(this.#oldest)) {
-      const range = { direction: 'backwards', from: this.#oldest.revision - 1, limit: eventsPerRead, includeForeign: true } as const
-      const events = await Array.fromAsync(this.#store.readStream(this.#stream, range))
+      const range = { direction: 'backwards', from: this.#oldest.revision - 1, limit: eventsPerRead } as const
+      const events = await Array.fromAsync(this.#store.raw.readStream(this.#stream, range))
       events.forEach((event) => this.#add(event))
       this.#oldest = events.at(-1)
     }
@@ -82,12 +82,12 @@ export class StreamTail {
   /** Reads the events that caused a conflict, and returns the stream's revision. */
   async #readNewerEvents(knownRevision: number, reportedRevision: number): Promise<number> {
     let revision = knownRevision
-    for await (const event of this.#store.readStream(this.#stream, { from: knownRevision + 1, includeForeign: true })) {
+    for await (const event of this.#store.raw.readStream(this.#stream, { from: knownRevision + 1 })) {
       this.#add(event)
       revision = event.revision
     }
     // If the server hides the events, the next append must still expect their revision.
-    const isHidden = revision < reportedRevision && (await waitForRevision(this.#store, this.#stream, reportedRevision)) === 'hidden'
+    const isHidden = revision < reportedRevision && (await waitForRevision(this.#store.raw, this.#stream, reportedRevision)) === 'hidden'
     return isHidden ? reportedRevision : revision
   }
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Backoff } from '#async'
-import { StoreUnavailableError, type EventLog } from './event-store.js'
+import { StoreUnavailableError, type RawEventLog } from './event-store.js'
 
 const timeoutMs = 5_000
 /** A restriction that hides every event so far may not apply to an event that is being committed, so wait this long for that event. */
@@ -13,12 +13,12 @@ const restrictedStreamGraceMs = 200
  * @returns `hidden` if a restriction on the server, such as a truncation, hides all events of the stream.
  * @throws StoreUnavailableError if the revision does not appear, and no restriction explains it
  */
-export const waitForRevision = async (log: EventLog, stream: string, revision: number): Promise<'readable' | 'hidden'> => {
+export const waitForRevision = async (log: RawEventLog, stream: string, revision: number): Promise<'readable' | 'hidden'> => {
   const startedAt = performance.now()
   const backoff = new Backoff({ initialMs: 2, maxMs: 100 })
   for (;;) {
     const elapsedMs = performance.now() - startedAt
-    const [event] = await Array.fromAsync(log.readStream(stream, { from: revision, limit: 1, includeForeign: true }))
+    const [event] = await Array.fromAsync(log.readStream(stream, { from: revision, limit: 1 }))
     if (event) {
       return 'readable'
     }

@@ -6,6 +6,7 @@ import { addOne, createSumStore, withoutDuplicateReports, withReadLog } from './
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 describe('the aggregate cache', () => {
   it('reads only the events that other writers have added to a cached stream', async () => {
@@ -93,7 +94,7 @@ describe('the aggregate cache when events are rewritten', () => {
     await appendOk(memoryStore, 'sum-a', [numberedEvent(1)], 'noStream')
     let isRewritten = false
     const during = { hook: (): void => undefined }
-    const store: EventStore = {
+    const store: EventStore = withRawView({
       ...memoryStore,
       readStream: async function* (stream, options) {
         for await (const event of memoryStore.readStream(stream, options)) {
@@ -102,7 +103,7 @@ describe('the aggregate cache when events are rewritten', () => {
         during.hook()
       },
       append: (...args) => memoryStore.append(...args).finally(during.hook),
-    }
+    })
     const handler = createSumStore(store)
     const rewrite = (): void => {
       during.hook = () => undefined

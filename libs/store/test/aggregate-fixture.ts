@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent } from '../src/index.js'
 import { numberedEvent } from './store-fixture.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 /** A minimal aggregate that adds up the numbers in its events. */
 export interface Sum {
@@ -44,7 +45,7 @@ export const withReadLog = (store: EventStore) => {
   const readRevisions: number[] = []
   return {
     readRevisions,
-    store: {
+    store: withRawView({
       ...store,
       readStream: async function* (...args: Parameters<EventStore['readStream']>) {
         for await (const event of store.readStream(...args)) {
@@ -52,6 +53,6 @@ export const withReadLog = (store: EventStore) => {
           yield event
         }
       },
-    },
+    }),
   }
 }

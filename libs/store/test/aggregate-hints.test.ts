@@ -6,18 +6,21 @@ import { addOne, createSumStore, evolve, withoutDuplicateReports, withReadLog, t
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 describe('the isNew hint', () => {
   it('creates the stream without reading it', async () => {
     const { store, readRevisions } = withReadLog(createMemoryStore())
     let readCount = 0
-    const handler = createSumStore({
-      ...store,
-      readStream: (...args) => {
-        readCount += 1
-        return store.readStream(...args)
-      },
-    })
+    const handler = createSumStore(
+      withRawView({
+        ...store,
+        readStream: (...args) => {
+          readCount += 1
+          return store.readStream(...args)
+        },
+      }),
+    )
     const outcome = await handler.handle('sum-1', addOne(), { isNew: true })
     expect(outcome).toMatchObject({ result: 0, revision: 0, state: { total: 1 } })
     expect([readCount, readRevisions]).toEqual([0, []])

@@ -17,7 +17,7 @@ const describeGaps = (open: () => Promise<EventStore>): void => {
     const after = await store.head()
 
     // The gap is longer than one subscription batch.
-    const result = await store.appendAfterGap!(stream, [numberedEvent(0), numberedEvent(1)], -1, 1_200)
+    const result = await store.appendAfterGap(stream, [numberedEvent(0), numberedEvent(1)], -1, 1_200)
     await appendOk(store, stream, [numberedEvent(2)])
 
     const revisions = [1_200, 1_201, 1_202]

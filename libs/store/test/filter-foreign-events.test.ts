@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { appendPastForeignEvents, filterForeignEvents, withForeignEvents, type RecordedEvent } from '../src/index.js'
+import { appendPastForeignEvents, filterForeignEvents, type RecordedEvent } from '../src/index.js'
 import { addOne, createSumStore } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, numberedEvent } from './store-fixture.js'
@@ -35,7 +35,7 @@ describe('the store boundary', () => {
 
   it('returns and marks foreign events on request', async () => {
     for await (const { store, own } of createEveryMix()) {
-      const events = await Array.fromAsync(withForeignEvents(store).readAll())
+      const events = await Array.fromAsync(store.raw.readAll())
       expect(events.map(({ foreign }) => foreign === undefined)).toEqual(revisions.map((revision) => own.includes(revision)))
     }
   })

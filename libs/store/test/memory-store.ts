@@ -12,6 +12,7 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '../src/index.js'
+import { withRawView } from '../../../test/support/raw-view.js'
 
 /**
  * A minimal event store for testing code that uses the port. It also shows that the conformance suite requires only the port.
@@ -54,7 +55,7 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
     return followLog({ read, growth, signal: signal ? AbortSignal.any([closing.signal, signal]) : closing.signal }, after)
   }
 
-  return {
+  return withRawView({
     engine: 'memory',
     invalidation: new CacheInvalidation(),
     alwaysDeduplicates,
@@ -94,7 +95,7 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
     last: async (prefixes) => log.findLast(({ stream }) => matchesPrefixes(stream, prefixes)),
     assertWritable: async () => assertOpen(),
     close: async () => closing.abort(),
-  }
+  })
 }
 
 const matchesPrefixes = (stream: string, prefixes?: readonly string[]) => !prefixes || prefixes.some((prefix) => stream.startsWith(prefix))

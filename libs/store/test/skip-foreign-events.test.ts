@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { appendPastForeignEvents, bisectStream, markForeignEvents, withoutForeignEvents, type EventStore } from '../src/index.js'
+import { appendPastForeignEvents, bisectStream, filterForeignEvents, type EventStore } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent } from './store-fixture.js'
 
@@ -9,7 +9,7 @@ const streamLength = 5
 const createStream = async (foreignMask: number) => {
   const revisions = Array.from({ length: streamLength }, (_, revision) => revision)
   const isForeign = (revision: number): boolean => (foreignMask & (1 << revision)) !== 0
-  const store: EventStore = markForeignEvents(createMemoryStore(), ({ revision }) => (isForeign(revision) ? 'not ours' : undefined))
+  const store: EventStore = filterForeignEvents(createMemoryStore(), ({ revision }) => (isForeign(revision) ? 'not ours' : undefined))
   await appendOk(
     store,
     's',
@@ -26,7 +26,7 @@ describe('a stream with foreign events', () => {
       for (const { store, ownRevisions } of await createEveryStream()) {
         const expected = direction === 'forwards' ? ownRevisions : ownRevisions.toReversed()
         for (const limit of [1, 2, 3, Infinity]) {
-          const events = await collect(withoutForeignEvents(store).readStream('s', { direction, ...(limit < Infinity && { limit }) }))
+          const events = await collect(store.readStream('s', { direction, ...(limit < Infinity && { limit }) }))
           expect(events.map(({ revision }) => revision)).toEqual(expected.slice(0, limit))
         }
       }
@@ -36,7 +36,7 @@ describe('a stream with foreign events', () => {
   it('can still be searched with a binary search', async () => {
     for (const { store, revisions, ownRevisions } of await createEveryStream()) {
       for (const target of revisions) {
-        const boundary = await bisectStream(withoutForeignEvents(store), 's', ({ revision }) => revision < target)
+        const boundary = await bisectStream(store, 's', ({ revision }) => revision < target)
         expect(boundary - 1).toBe(ownRevisions.findLast((revision) => revision < target) ?? -1)
       }
     }

@@ -52,7 +52,7 @@ describe('a legal hold that is placed on a second instance', () => {
     const rewrite: EventStore['rewrite'] = async (replacements) => {
       roomAtAcknowledgment.resolve(other.holds.place({ roomId }, request).then(readRoom))
       await expect.poll(async () => (await other.holds.list()).at(-1)?.roomId, pollOptions).toBe(roomId)
-      return fixture.store.rewrite!(replacements)
+      return fixture.store.rewrite(replacements)
     }
     createInstance(fixture, { ...fixture.store, rewrite }, [roomId], { scope: 'rooms' }).retention.start()
     expect(await roomAtAcknowledgment.promise).toEqual([])

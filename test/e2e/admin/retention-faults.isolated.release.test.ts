@@ -16,6 +16,7 @@ import {
 import { withWriteFault } from '../../support/faulty-store.js'
 import { findFilesContaining } from '../../support/file-search.js'
 import { createInstance } from '../../support/rewrite-fixture.js'
+import { withRawView } from '../../support/raw-view.js'
 
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
@@ -114,7 +115,7 @@ describe('the retention job', () => {
     await expect.poll(() => fixture.derivedFileCalls.isCompacted, pollOptions).toBe(true)
     await retention.stop()
     const readAll = vi.fn<EventStore['readAll']>(store.readAll)
-    const startUp = () => createInstance(fixture, { ...store, readAll }).runner.resume()
+    const startUp = () => createInstance(fixture, withRawView({ ...store, readAll })).runner.resume()
 
     await startUp()
     expect(readAll).toHaveBeenCalledTimes(isMarked ? 0 : 1)

@@ -26,7 +26,7 @@ describe('an erasure', () => {
       for (let count = 0; count < 50 && replacements[0]!.after.type === 'Emptied'; count += 1) {
         await fixture.append('other', 'Filler', {})
       }
-      return store.rewrite!(replacements)
+      return store.rewrite(replacements)
     }
     const { erasures, retention } = createInstance(fixture, { ...store, rewrite }, ['show'])
     retention.start()
@@ -72,7 +72,7 @@ describe('retention', () => {
       created ??= appendDrafts(store, 'room-show', [['RoomCreated', { roomId: 'show', owner: 'carla', info: {} }, 200]])
       // On SQLite, the append waits until the room has moved.
       await (store.lockStream ? undefined : created)
-      return store.rewrite!(replacements)
+      return store.rewrite(replacements)
     }
     createInstance(fixture, { ...store, rewrite }, ['show'], { scope: 'rooms' }).retention.start()
     await expect.poll(() => fixture.derivedFileCalls.isCompacted, pollOptions).toBe(true)
@@ -93,11 +93,11 @@ describe('retention', () => {
     const [isPaused, mayContinue, hasCrashed] = [0, 1, 2].map(() => Promise.withResolvers<void>())
     const rewrite: EventStore['rewrite'] = async (replacements) => {
       if (replacements[0]!.before.stream === 'room-first') {
-        return store.rewrite!(replacements)
+        return store.rewrite(replacements)
       }
       isPaused.resolve()
       await mayContinue.promise
-      await store.rewrite!(replacements)
+      await store.rewrite(replacements)
       hasCrashed.resolve()
       throw new StoreUnavailableError('injected fault')
     }

@@ -9,6 +9,7 @@ import { createTestReceiver, today } from '../../../libs/ledger/test/callbacks/r
 import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
 import { eventually } from '../../support/world.js'
+import { withRawView } from '../../support/raw-view.js'
 
 /** The source that earlier releases deployed. It faults on an event without metadata. */
 const buildFaultingSource = (name: string): string =>
@@ -136,7 +137,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   })
 
   it('records a callback instead of quarantining it if an ACL denies only the first attempt', async () => {
-    const store = await openEsdbStoreWithoutProjections({ connectionString: server.ledgerUrl })
+    const store = withRawView(await openEsdbStoreWithoutProjections({ connectionString: server.ledgerUrl }))
     onTestFinished(() => store.close())
     await server.admin.setStreamMetadata('room-briefly', { acl: { writeRoles: ['$admins'] } })
     let denials = 0

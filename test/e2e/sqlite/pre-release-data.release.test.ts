@@ -14,6 +14,7 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../../double/index.js'
 import { buildSignedQuery } from '../../support/signed-query.js'
 import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
+import { withRawView } from '../../support/raw-view.js'
 
 /**
  * A data directory that a pre-release version wrote. It contains implausible times that were accepted, reserialized duplicates that were
@@ -199,8 +200,8 @@ describe('the service, on a data directory from a pre-release version', () => {
 
     const double = await startDouble()
     const [source, target] = await Promise.all([
-      openSqliteEventStore(join(directory, 'data', 'room-ledger.db')),
-      openEsdbStoreWithoutProjections({ connectionString: double.url }),
+      openSqliteEventStore(join(directory, 'data', 'room-ledger.db')).then(withRawView),
+      openEsdbStoreWithoutProjections({ connectionString: double.url }).then(withRawView),
     ])
     await copyLog(source.readAll(), target, () => undefined)
     await Promise.all([source.close(), target.close()])

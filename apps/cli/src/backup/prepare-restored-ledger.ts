@@ -3,7 +3,7 @@ import { createFeed } from '#feed'
 import { openStore } from '#ledger/open'
 import { carryOverDecisions } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
-import { createClock, withForeignEvents } from '#store'
+import { createClock } from '#store'
 import { openLocalRewrites } from '../local-rewrites.js'
 import { describeCarryOver } from './describe-carry-over.js'
 import { recordRestore } from './record-restore.js'
@@ -21,7 +21,7 @@ export const prepareRestoredLedger = async (
     const { timestamp: now } = createClock()
     const feed = createFeed({ store })
     const deps = {
-      store: withForeignEvents(store),
+      store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       loadCursorEncoder: feed.getCursorEncoder,
       isCursorInLedger: async (cursor: string) => (await feed.locate(cursor)).ok,

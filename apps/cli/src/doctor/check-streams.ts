@@ -46,7 +46,7 @@ const scanEvents = async (store: EventStore) => {
   const findings = new Map<string, DoctorFinding>()
   const deletedStreams = new Set<string>()
   let isComplete = false
-  for await (const batch of store.follow({ prefixes: ledgerStreams, includeForeign: true, signal: AbortSignal.timeout(scanTimeoutMs) })) {
+  for await (const batch of store.raw.follow({ prefixes: ledgerStreams, signal: AbortSignal.timeout(scanTimeoutMs) })) {
     for (const { stream, position, foreign, metadata } of batch.events) {
       if (foreign !== undefined) {
         findings.set(`foreign ${stream}`, toFinding(stream, 'foreign-events', `position ${position}: ${foreign}`))

@@ -47,7 +47,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
     // Large batches are faster, because many lines are written in one commit and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
-    readFirstEventId: async () => (await Array.fromAsync(store.readAll({ limit: 1, includeForeign: true })))[0]?.id,
+    readFirstEventId: async () => (await Array.fromAsync(store.raw.readAll({ limit: 1 })))[0]?.id,
     importLines: createCallbackImporter(receiver, createImportTracker(store, now), now, settings.live.sdkAppId),
     close: () => store.close(),
   }

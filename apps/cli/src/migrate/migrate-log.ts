@@ -33,7 +33,7 @@ export const migrateLog = async (
   const end = await source.head()
   await source.syncRewrites?.()
   const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream)
-  const sourceLog = (after = -1n) => selectEvents(source.readAll({ after, includeForeign: true }), isCopied, end)
+  const sourceLog = (after = -1n) => selectEvents(source.raw.readAll({ after }), isCopied, end)
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),
   )
@@ -43,9 +43,7 @@ export const migrateLog = async (
   // Compare all of the ledger's streams, because an extra event in any of them in the target would invalidate the audit proofs.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () =>
-    selectEvents(target.readAll({ prefixes: [...comparedPrefixes], includeForeign: true }), (stream) =>
-      comparedPrefixes.has(getStreamPrefix(stream)),
-    )
+    selectEvents(target.raw.readAll({ prefixes: [...comparedPrefixes] }), (stream) => comparedPrefixes.has(getStreamPrefix(stream)))
 
   const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target with the source', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
@@ -185,12 +183,12 @@ export const copyLog = async (
 
 /** Appends events with their original revision numbers, even if the source stream lacks earlier revisions or repeats an ID. */
 const appendAt = async (target: EventStore, stream: string, events: readonly EventToAppend[], revision: number): Promise<AppendResult> => {
-  if (target.appendAfterGap && target.revisionOf && events.some(({ id }) => target.hasEvent?.(stream, id))) {
+  if (target.revisionOf && events.some(({ id }) => target.hasEvent?.(stream, id))) {
     return target.appendAfterGap(stream, events, target.revisionOf(stream), revision)
   }
   const result = await target.append(stream, events, revision === 0 ? 'noStream' : revision - 1)
   const hasGap = !result.ok && result.actual < revision - 1
-  return hasGap && target.appendAfterGap ? target.appendAfterGap(stream, events, result.actual, revision) : result
+  return hasGap ? target.appendAfterGap(stream, events, result.actual, revision) : result
 }
 
 const describeConflict = ({ stream, revision }: RecordedEvent, actual: number): string =>

@@ -3,20 +3,19 @@ import type { AuditLog } from '#audit'
 import type { Feed } from '#feed'
 import type { RoomIndex } from '#index'
 import {
-  createAccountErasureService,
+  AccountErasureService,
   createRetentionService,
   ErasurePlanner,
   HoldMeasurer,
   LegalHoldService,
   RewriteRunner,
-  type AccountErasureService,
   type CallbackReceiver,
   type LogTaskRunner,
   type RetentionService,
 } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger, type Settings } from '#platform'
-import { withForeignEvents, markErrorAsSensitive, type EventStore } from '#store'
+import { markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
@@ -70,7 +69,7 @@ export const erasureProviders: Provider[] = [
       shutdown: ShutdownSignal,
       logger: Logger,
     ) =>
-      createAccountErasureService(
+      new AccountErasureService(
         {
           store,
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
@@ -108,7 +107,7 @@ export const erasureProviders: Provider[] = [
     ) =>
       createRetentionService(
         {
-          store: withForeignEvents(store),
+          store,
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
           days: settings.retentionDays,
           scope: settings.retentionScope,
@@ -124,20 +123,20 @@ export const erasureProviders: Provider[] = [
   {
     provide: ErasurePlanner,
     inject: [EVENT_STORE, LOG_TASK_RUNNER],
-    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store: withForeignEvents(store), runLogTask }),
+    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store, runLogTask }),
   },
   {
     provide: HoldMeasurer,
     inject: [EVENT_STORE, ROOM_INDEX, AUDIT_LOG],
     useFactory: (store: EventStore, roomIndex: RoomIndex, { readEvents }: AuditLog) =>
-      new HoldMeasurer({ log: withForeignEvents(store), roomIndex, readEvents }),
+      new HoldMeasurer({ log: store, roomIndex, readEvents }),
   },
   {
     provide: LegalHoldService,
     inject: [SETTINGS, EVENT_STORE, ERASURES, RETENTION, Clock],
     useFactory: (settings: Settings, store: EventStore, erasures: AccountErasureService, retention: RetentionService, clock: Clock) =>
       new LegalHoldService({
-        store: withForeignEvents(store),
+        store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         erasures,
         retention,

@@ -98,9 +98,7 @@ export class ReadModelMonitor {
   private async reportStuck(name: string, model: MonitoredReadModel): Promise<void> {
     const after = model.source.position()
     // Ignore errors here, because whatever blocks the read model may also make this read fail.
-    const [next] = await Array.fromAsync(this.store.readAll({ after, prefixes: model.prefixes, limit: 1, includeForeign: true })).catch(
-      () => [],
-    )
+    const [next] = await Array.fromAsync(this.store.raw.readAll({ after, prefixes: model.prefixes, limit: 1 })).catch(() => [])
     model.stuckAt = { stream: next?.stream ?? null, position: String(next?.position ?? after) }
     this.logger.error(
       { context: 'health', readModel: name, ...model.stuckAt },

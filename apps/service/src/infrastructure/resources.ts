@@ -5,7 +5,7 @@ import type { LogTaskRunner } from '#ledger'
 import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
-import { withForeignEvents, type EventStore } from '#store'
+import { type EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { startReadSide } from './read-side/start-read-side.js'
 import { openSigningKey, type SigningKey } from './signing-key.js'
@@ -53,7 +53,7 @@ export const openResources = async (
     removeReadModelFile(dataDir, 'projections')
     await pauseRetentionIfRestored(opened, dataDir)
     const [readSide] = await Promise.all([
-      startReadSide({ eventStore, dataDir }, withForeignEvents(store), logger.child({ context: 'read-side' })),
+      startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' })),
       whileWaiting(),
     ])
     saveLastUsedPrefix(settings)

@@ -18,7 +18,7 @@ export interface SignedCheckpoint {
 }
 
 /** @throws StoreUnavailableError */
-export const readLastCheckpoint = async (store: Pick<EventLog, 'readStream'>): Promise<SignedCheckpoint | undefined> => {
+export const readLastCheckpoint = async (store: EventLog): Promise<SignedCheckpoint | undefined> => {
   const event = await readLastOwnEvent(store, checkpointStreamName)
   return event && toCheckpoint(event)
 }

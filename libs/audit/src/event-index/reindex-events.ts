@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { EventLog, RewriteSummary } from '#store'
+import type { RawEventLog, RewriteSummary } from '#store'
 import { inTransaction } from '#store/sqlite-file'
 import { isAuditedStream } from '../leaf.js'
 import { createEventIndexReader, createEventIndexWriter } from './event-tables.js'
@@ -8,7 +8,7 @@ import { leavesPerPage, readLeaves } from './read-leaves.js'
 /** Updates the index entries of rewritten events, one page at a time. */
 export const reindexEvents = async (
   db: DatabaseSync,
-  store: EventLog,
+  store: RawEventLog,
   streams: readonly string[],
   change: RewriteSummary,
 ): Promise<void> => {
@@ -24,7 +24,7 @@ export const reindexEvents = async (
   }
 }
 
-async function* readPositions(store: EventLog, streams: readonly string[]): AsyncGenerator<number> {
+async function* readPositions(store: RawEventLog, streams: readonly string[]): AsyncGenerator<number> {
   for (const stream of streams) {
     for await (const { position } of store.readStream(stream)) {
       yield Number(position)

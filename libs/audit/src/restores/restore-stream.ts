@@ -75,7 +75,7 @@ export const appendRestore = async (
     omittedRanges: Math.max(0, missing.ranges.length - maxListedRanges),
     skippedRevisions: missing.skippedRevisions,
   }
-  const [lastEvent] = await Array.fromAsync(store.readStream(restoresStream, { direction: 'backwards', limit: 1, includeForeign: true }))
+  const [lastEvent] = await Array.fromAsync(store.raw.readStream(restoresStream, { direction: 'backwards', limit: 1 }))
   const isOutdated = (await readRestores(store)).at(-1)?.number !== previous?.number
   if (isOutdated) {
     return undefined

@@ -37,14 +37,14 @@ export class RevisionGapFinder implements MissingEvents {
  * @throws StoreUnavailableError
  */
 export const scanAuditedStreams = async (
-  store: Pick<EventLog, 'follow'>,
+  store: EventLog,
   streams: readonly string[],
   onEvent: (event: RecordedEvent) => void,
 ): Promise<MissingEvents> => {
   const gaps = new RevisionGapFinder()
   const deletedStreams = new Set<string>()
   // Unlike `readAll`, a subscription also reports permanently deleted streams, which leave no event behind.
-  for await (const { events, deleted = [], caughtUp } of store.follow({ prefixes: streams, includeForeign: true })) {
+  for await (const { events, deleted = [], caughtUp } of store.raw.follow({ prefixes: streams })) {
     for (const event of events.filter(({ stream }) => isAuditedStream(streams, stream))) {
       gaps.add(event)
       onEvent(event)

@@ -17,6 +17,7 @@ import {
   withErasure,
   type FakeLedger,
 } from './support/export-fixture.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const signer = createSigner(generateKey())
 const originalEvents = buildEvents(24)
@@ -133,7 +134,7 @@ describe('an export of a ledger with erased events', () => {
       yield buildNumberedEvent(99, 'erasing', 0, { data: { erasureId } })
     }
     const request = { filter: {}, checkpoint: { size: events.length, origin, note: '' } }
-    const source = { ...partlyErasedLedger, store: { ...partlyErasedLedger.store, readStream } }
+    const source = { ...partlyErasedLedger, store: withRawView({ ...partlyErasedLedger.store, readStream }) }
     await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpointError)
   })
 

@@ -13,6 +13,7 @@ import {
   trustSigner,
 } from './support/export-fixture.js'
 import { verifyInclusion } from '../support/verify-proofs.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const sha256 = (...parts: (Buffer | string)[]): Buffer => {
   const hasher = createHash('sha256')
@@ -115,7 +116,7 @@ describe('an export', () => {
       }
     }
     const request = { filter: {}, checkpoint: { size: 3, origin, note: ledger.checkpoint() } }
-    const lines = await Array.fromAsync(writeNdjson({ ...ledger, store: { ...ledger.store, readAll } }, request))
+    const lines = await Array.fromAsync(writeNdjson({ ...ledger, store: withRawView({ ...ledger.store, readAll }) }, request))
     expect(lines.join('')).toBe(await ledger.export({}, { sealed: false }))
   })
 

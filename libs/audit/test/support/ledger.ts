@@ -10,6 +10,7 @@ import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { buildTree } from '../fixtures.js'
 import { openAuditLog } from './open-audit-log.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 export const origin = 'ledger.test/1'
 
@@ -23,7 +24,7 @@ export const createTestDirectory = (): string => {
 }
 
 export const openTestStore = async (path = join(createTestDirectory(), 'store.db')): Promise<EventStore> => {
-  const store = await openSqliteEventStore(path)
+  const store = withRawView(await openSqliteEventStore(path))
   onTestFinished(() => store.close())
   return store
 }

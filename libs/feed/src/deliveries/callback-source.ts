@@ -60,7 +60,7 @@ export interface CallbackSourceDeps {
 /** Returns the event that a callback cursor identifies, or undefined if it is not in the ledger. */
 export const readEventAtCursor = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
   const parsed = parseCursor(cursor)
-  const event = parsed && (await readEventAt(store, parsed.stream, parsed.revision))
+  const event = parsed && (await readEventAt(store.raw, parsed.stream, parsed.revision))
   return event === 'scavenged' ? undefined : event
 }
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
-import type { EventLog } from '#store'
+import type { RawEventLog } from '#store'
 import {
   inTransaction,
   isSqliteBusyError,
@@ -25,7 +25,7 @@ export interface ReadModelSchema {
 export interface ReadModelFileOptions {
   /** The path of the file. The file and its directory are created if missing. Only one process can have it open. */
   readonly file: string
-  readonly store: EventLog
+  readonly store: RawEventLog
   readonly logger?: Logger
 }
 
@@ -113,7 +113,7 @@ const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schem
 }
 
 /** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
-const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: ReadModelSchema, store: EventLog) => {
+const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: ReadModelSchema, store: RawEventLog) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // The caller must hold the file lock. Otherwise, this could read the clean-shutdown marker of a file that another process has open.
   const version = pragma('user_version')

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { readVisibleEventAt, type EventLog, type RecordedEvent } from '#store'
+import { readVisibleEventAt, type RawEventLog, type RecordedEvent } from '#store'
 
 /** The last event that has been applied to a read-model database. */
 export type LogCheckpoint = Pick<RecordedEvent, 'position' | 'stream' | 'revision' | 'id'>
@@ -36,7 +36,7 @@ export const forgetCheckpointStream = (db: DatabaseSync, streams: readonly strin
  * backup or a different ledger may have a longer log and still lack that event.
  * @throws StoreUnavailableError
  */
-export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promise<boolean> => {
+export const isBuiltFromStore = async (store: RawEventLog, db: DatabaseSync): Promise<boolean> => {
   const checkpoint = readLogCheckpoint(db)
   if (!checkpoint) {
     return true

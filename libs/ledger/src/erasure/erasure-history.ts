@@ -1,6 +1,6 @@
 import { KeyedMutex } from '#async'
 import type { Requester } from '#room'
-import { createDeduplicatingAppender, withoutForeignEvents, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
+import { createDeduplicatingAppender, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
 import type { SilentInstance } from '../coverage/other-instances.js'
 import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../envelope.js'
 import type { ErasureCounts, MentionCounts, PendingErasure } from '../rewrite/journal-entries.js'
@@ -117,7 +117,7 @@ export class ErasureHistory {
       this.#completedIds.clear()
     }
     this.#version = this.#store.invalidation.version
-    for await (const { type, data, revision } of withoutForeignEvents(this.#store).readStream(erasuresStream, {
+    for await (const { type, data, revision } of this.#store.readStream(erasuresStream, {
       from: this.#nextRevision,
     })) {
       if (type === 'ErasureRequested') {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { getRoomIdOfStream } from '#room'
-import { withForeignEvents, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { SilentInstance } from '../coverage/other-instances.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type {
@@ -368,6 +368,3 @@ export class AccountErasureService {
     }
   }
 }
-
-export const createAccountErasureService = (deps: AccountErasureServiceDeps, runner: RewriteRunner): AccountErasureService =>
-  new AccountErasureService({ ...deps, store: withForeignEvents(deps.store) }, runner)

@@ -122,7 +122,7 @@ export const scanLogSlice = async (
   }
 
   let count = 0
-  for await (const event of log.readAll({ after, prefixes: erasableStreamPrefixes, limit: eventsPerSlice })) {
+  for await (const event of log.raw.readAll({ after, prefixes: erasableStreamPrefixes, limit: eventsPerSlice })) {
     if (isOwnEvent(event)) {
       inspect(event)
     }

@@ -27,7 +27,7 @@ export const hasLegacyCursor = ({ stream, data }: RecordedEvent): boolean =>
  */
 export const planLegacyCursorRewrites = async (store: EventStore, position: bigint): Promise<readonly EventReplacement[]> => {
   const changes: EventReplacement[] = []
-  for await (const before of store.readAll({ prefixes: progressStreamPrefixes })) {
+  for await (const before of store.raw.readAll({ prefixes: progressStreamPrefixes })) {
     if (before.position >= position) {
       break
     }

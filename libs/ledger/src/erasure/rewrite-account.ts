@@ -116,6 +116,6 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
 
 /** Deliveries continue during an erasure, so the progress that they have saved since it began can have old room IDs and event IDs. */
 export const planProgressRewrites = async (store: EventStore, eraser: Eraser, cutoff: bigint): Promise<readonly EventReplacement[]> => {
-  const events = await Array.fromAsync(store.readAll({ after: cutoff, prefixes: ['webhook-', 'forward-'] }))
+  const events = await Array.fromAsync(store.raw.readAll({ after: cutoff, prefixes: ['webhook-', 'forward-'] }))
   return eraser.eraseIn(events.filter(isOwnEvent))
 }

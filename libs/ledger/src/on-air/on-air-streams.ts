@@ -161,7 +161,7 @@ export class OnAirStreamStore {
     this.stamp = stamp
     this.aggregates = new AggregateStore<OnAirState | undefined>({
       store,
-      includeForeign: true,
+      evolvesForeignEvents: true,
       initialState: () => undefined,
       evolve,
       weigh: (state) => (state ? state.seatEvents.size + state.presenceKeys.size : 0),

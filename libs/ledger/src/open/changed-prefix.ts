@@ -33,7 +33,7 @@ export const detectWrongPrefix = async (
 
 /** Ignores the position, because a migration changes it. */
 const findCopy = async (log: EventLog, { stream, revision, id }: EventReference): Promise<EventReference | undefined> => {
-  const event = await readVisibleEventAt(log, stream, revision)
+  const event = await readVisibleEventAt(log.raw, stream, revision)
   return event !== 'hidden' && event?.id === id ? event : undefined
 }
 

@@ -1,9 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { getStagedRestorePath, isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
+import { getStagedRestorePath, isSqliteEventStore } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
 import { describeLastUsedPrefix, readLastUsedPrefix } from './last-used-prefix.js'
+import { openLedgerFile } from './open-store.js'
 
 type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
@@ -66,7 +67,7 @@ const toSettingProblem = (eventStore: Settings['eventStore'], message: string): 
  */
 const readIdentityAt = async (path: string, { live }: LedgerSettings) => {
   try {
-    const log = openSqliteEventLog(path)
+    const log = openLedgerFile(path)
     return await readLedgerIdentity(log).finally(log.close)
   } catch {
     return { sdkAppId: live.sdkAppId, isSandbox: undefined }

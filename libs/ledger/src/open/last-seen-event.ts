@@ -35,7 +35,7 @@ export const pauseRetentionIfRestored = async ({ store, maskedEvents }: OpenedSt
   if (!lastSeen || maskedEvents?.has(lastSeen.position)) {
     return
   }
-  const event = await readVisibleEventAt(store, lastSeen.stream, lastSeen.revision)
+  const event = await readVisibleEventAt(store.raw, lastSeen.stream, lastSeen.revision)
   if (event !== 'hidden' && event?.id !== lastSeen.id) {
     await pauseRetention(store, 'events-lost', () => new Date().toISOString(), `position ${lastSeen.position}`)
   }

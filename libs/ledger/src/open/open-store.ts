@@ -1,12 +1,5 @@
 import type { Logger } from 'pino'
-import {
-  filterForeignEvents,
-  withForeignEvents,
-  assertReleaseCanRead,
-  withMinimumReleaseChecks,
-  type EventLog,
-  type EventStore,
-} from '#store'
+import { filterForeignEvents, assertReleaseCanRead, withMinimumReleaseChecks, type EventLog, type EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
 import {
@@ -95,14 +88,9 @@ const openAdapter = async (
   }
 }
 
-/**
- * Opens the event log, including foreign events, for a worker thread of a process that already has the store open. Throws the same errors
- * as `openStore`.
- */
+/** Opens the event log for reading, while another thread or process has the store open. Throws the same errors as `openStore`. */
 export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
-  settings.kind === 'sqlite'
-    ? withForeignEvents(openLedgerFile(settings.path))
-    : withForeignEvents((await openStore(settings, { logger })).store)
+  settings.kind === 'sqlite' ? openLedgerFile(settings.path) : (await openStore(settings, { logger })).store
 
 /** Opens a SQLite ledger without locking or changing it. */
 export const openLedgerFile = (path: string): EventLog => filterForeignEvents(openSqliteEventLog(path), findEventDefect)

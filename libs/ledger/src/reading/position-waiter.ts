@@ -36,7 +36,7 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadC
   const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
     const erasureCheckAt = deadline - maxCatchUpWaitMs + ownWritesWaitMs
     do {
-      for await (const event of store.readStream(stream, { from: revision, limit: 1, includeForeign: true })) {
+      for await (const event of store.raw.readStream(stream, { from: revision, limit: 1 })) {
         return event.position
       }
       if (performance.now() > erasureCheckAt && (await hasAnyErasure())) {

@@ -85,8 +85,8 @@ export const compareLedgers = async (
   laterJobIds: ReadonlySet<unknown>,
 ): Promise<LedgerComparison> => {
   const comparison = createEmptyComparison()
-  const currentEvents = replaced.readAll({ includeForeign: true })[Symbol.asyncIterator]()
-  for await (const original of backup.readAll({ includeForeign: true })) {
+  const currentEvents = replaced.raw.readAll()[Symbol.asyncIterator]()
+  for await (const original of backup.raw.readAll()) {
     const next = await currentEvents.next().catch(() => undefined)
     if (!next) {
       return comparison
@@ -106,7 +106,7 @@ export const compareLedgers = async (
       addErasedEvent(comparison, original, current)
     }
   }
-  for await (const event of backup.readAll({ after: comparison.sharedUpTo })) {
+  for await (const event of backup.raw.readAll({ after: comparison.sharedUpTo })) {
     if (mayNameAccount(event)) {
       comparison.unsharedStreams.add(event.stream)
     }

@@ -15,7 +15,7 @@ export interface RestoredLedger {
 }
 
 export const readAtPosition = async (log: EventLog, position: bigint): Promise<RecordedEvent> =>
-  (await Array.fromAsync(log.readAll({ after: position - 1n, limit: 1, includeForeign: true })))[0]!
+  (await Array.fromAsync(log.raw.readAll({ after: position - 1n, limit: 1 })))[0]!
 
 async function* readReplacements(store: EventLog, replaced: EventLog, positions: readonly bigint[]): AsyncGenerator<EventReplacement> {
   for (const position of positions) {
@@ -42,7 +42,7 @@ export const copyErasedEvents = async (
   for (const [stream, positions] of streams) {
     using _lock = store.lockStream!(stream)
     for await (const page of toPages(readReplacements(store, replaced, positions))) {
-      await store.rewrite!(page)
+      await store.rewrite(page)
     }
   }
   return streams.flatMap(([, positions]) => positions)

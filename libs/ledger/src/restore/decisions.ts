@@ -33,7 +33,7 @@ export const singleUseStreamPrefixes = ['idempotency-', signOutStreamPrefix]
 const readDecisions = async (log: EventLog, stream: string, identify: Identify): Promise<readonly RecordedEvent[]> => {
   const decisions: RecordedEvent[] = []
   for await (const event of log.readStream(stream)) {
-    if (event.foreign === undefined && identify(event) !== undefined) {
+    if (identify(event) !== undefined) {
       decisions.push(event)
     }
   }

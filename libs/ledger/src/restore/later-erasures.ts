@@ -1,4 +1,4 @@
-import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
+import { type EventLog, type RecordedEvent } from '#store'
 import type { RecordedErasure } from '../erasure/erasure-history.js'
 import { erasureJournalStream, listPendingErasures } from '../rewrite/erasure-journal.js'
 import type { ErasureRequestWithCounts } from '../rewrite/journal-entries.js'
@@ -15,7 +15,7 @@ export interface LaterErasure extends Pick<RecordedErasure, 'erasureId' | 'reque
 /** Erased events can be copied only if each `erased:N` means the same erasure in both ledgers. */
 export const haveSameErasureNumbers = async (backup: EventLog, decisions: readonly RecordedEvent[]): Promise<boolean> => {
   const firstLaterEntry = decisions.find(({ stream }) => stream === erasureJournalStream)
-  const rivals = firstLaterEntry ? withoutForeignEvents(backup).readStream(erasureJournalStream, { from: firstLaterEntry.revision }) : []
+  const rivals = firstLaterEntry ? backup.readStream(erasureJournalStream, { from: firstLaterEntry.revision }) : []
   return (await Array.fromAsync(rivals)).length === 0
 }
 

@@ -20,7 +20,7 @@ import {
   type RoomEvent,
   type RoomState,
 } from '#room'
-import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
+import { type EventLog, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { ExpiredEvents, RoomExpiry } from '../rewrite/journal-entries.js'
 import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../streams.js'
@@ -159,7 +159,7 @@ export type OldEventReader = (query: { readonly types: readonly string[]; readon
 /** Creates a reader that searches the whole log, for a program that has no index. It ends early if the signal is aborted. */
 export const createOldEventScanner = (log: EventLog, signal?: AbortSignal): OldEventReader =>
   async function* ({ types, to }) {
-    for await (const event of log.readAll({ prefixes: callbackStreams })) {
+    for await (const event of log.raw.readAll({ prefixes: callbackStreams })) {
       if (signal?.aborted) {
         return
       }
@@ -189,7 +189,7 @@ export async function* findRooms(readOldEvents: OldEventReader, queries: readonl
 }
 
 const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
-  for await (const event of withoutForeignEvents(log).readStream(toRoomStreamName(roomId))) {
+  for await (const event of log.readStream(toRoomStreamName(roomId))) {
     if (isFact(event)) {
       return true
     }

@@ -1,4 +1,4 @@
-import { withoutForeignEvents, type EventLog } from '#store'
+import { type EventLog } from '#store'
 import type { PendingBatch } from '../rewrite/journal-entries.js'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
@@ -20,10 +20,10 @@ export const inspectBatches = async (log: EventLog, batches: readonly PendingBat
     return []
   }
   const byId = new Map<unknown, InterruptedBatch>(batches.map((batch) => [batch.erasureId, { batch, emptied: [], recordedCount: 0 }]))
-  for await (const event of log.readAll({ prefixes: [expiredRoomStreamPrefix, ...callbackStreams] })) {
+  for await (const event of log.raw.readAll({ prefixes: [expiredRoomStreamPrefix, ...callbackStreams] })) {
     byId.get(getErasureId(event))?.emptied.push({ stream: event.stream, revision: event.revision })
   }
-  for await (const record of withoutForeignEvents(log).readStream(erasuresStream)) {
+  for await (const record of log.readStream(erasuresStream)) {
     const interrupted = byId.get(record.data['erasureId'])
     if (interrupted) {
       interrupted.recordedCount += getRedactedEventHashes(record).length

@@ -1,5 +1,5 @@
 import { KeyedMutex } from '#async'
-import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
+import { type EventLog, type RecordedEvent } from '#store'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
 import { getRetentionCutoff } from './expired-data.js'
 
@@ -31,7 +31,7 @@ export class RetentionCutoffTracker {
         this.#nextRevision = 0
       }
       this.#version = this.#log.invalidation.version
-      for await (const event of withoutForeignEvents(this.#log).readStream(erasureJournalStream, { from: this.#nextRevision })) {
+      for await (const event of this.#log.readStream(erasureJournalStream, { from: this.#nextRevision })) {
         if (event.type !== 'ErasureBegun') {
           this.#addBatch(event)
         }

@@ -1,6 +1,6 @@
 // A pause lasts until an administrator ends it. Every function can throw StoreUnavailableError.
 import type { Requester } from '#room'
-import { createNonRoomEvent, readLastOwnEvent, withoutForeignEvents, type EventLog, type EventStore } from '#store'
+import { createNonRoomEvent, readLastOwnEvent, type EventLog, type EventStore } from '#store'
 import { markRestored } from '../history-marks.js'
 import { retentionPausesStream } from '../streams.js'
 
@@ -21,7 +21,7 @@ export const readRetentionPause = async (log: EventLog): Promise<HoldLossCause |
  * @param lossId Identifies a loss that is reported repeatedly. Each loss pauses retention only once.
  */
 export const pauseRetention = async (store: EventStore, cause: HoldLossCause, now: () => string, lossId?: string): Promise<void> => {
-  const knownIds = await Array.fromAsync(withoutForeignEvents(store).readStream(retentionPausesStream), ({ data }) => data['lossId'])
+  const knownIds = await Array.fromAsync(store.readStream(retentionPausesStream), ({ data }) => data['lossId'])
   if (lossId === undefined || !knownIds.includes(lossId)) {
     await markRestored(store, now)
     await store.append(retentionPausesStream, [createNonRoomEvent('RetentionPaused', { cause, lossId: lossId ?? null }, now())], 'any')

@@ -3,7 +3,6 @@ import {
   createNonRoomEvent,
   StoreUnavailableError,
   isForeignEvent,
-  withoutForeignEvents,
   type EventLog,
   type EventReplacement,
   type JsonObject,
@@ -61,9 +60,8 @@ export const listPendingErasures = async (log: EventLog): Promise<readonly Pendi
   findPending(log, await Array.fromAsync(log.readStream(erasureJournalStream)))
 
 const readUnfinishedEntries = async (log: EventLog): Promise<readonly RecordedEvent[]> => {
-  const ownLog = withoutForeignEvents(log)
-  const entries = await Array.fromAsync(ownLog.readStream(erasureJournalStream))
-  const finishedIds = new Set(await Array.fromAsync(ownLog.readStream(finishedBatchesStream), ({ data }) => data['erasureId']))
+  const entries = await Array.fromAsync(log.readStream(erasureJournalStream))
+  const finishedIds = new Set(await Array.fromAsync(log.readStream(finishedBatchesStream), ({ data }) => data['erasureId']))
   return entries.filter(({ type, data }) =>
     type === 'ErasureBegun' ? 'encrypted' in data || 'account' in data : !finishedIds.has(data['erasureId']),
   )
@@ -134,7 +132,7 @@ export class ErasureJournal {
         const { before } = entry.data
         return { before: entry, after: { ...entry, data: before === undefined ? { erasureId } : { erasureId, before } } }
       }
-      return this.#store.rewrite!(entries.map(toReplacement))
+      return this.#store.rewrite(entries.map(toReplacement))
     })
   }
 
@@ -184,6 +182,6 @@ export class ErasureJournal {
   }
 
   #read(): Promise<RecordedEvent[]> {
-    return Array.fromAsync(this.#store.readStream(erasureJournalStream))
+    return Array.fromAsync(this.#store.raw.readStream(erasureJournalStream))
   }
 }

@@ -192,7 +192,7 @@ export class RewriteJob {
         this.#waiting.ids.set(before.id, after.id)
       }
     }
-    if (!(await this.#deps.store.rewrite!(replacements))) {
+    if (!(await this.#deps.store.rewrite(replacements))) {
       audited.forEach(({ before }) => this.#waiting.ids.delete(before.id))
       return false
     }

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, withForeignEvents } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { JournalEntry } from './journal-entries.js'
 import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
@@ -55,7 +55,7 @@ export class RewriteRunner {
   #retryTimer: NodeJS.Timeout | undefined
 
   constructor(deps: RewriteRunnerDeps) {
-    this.#deps = { ...deps, store: withForeignEvents(deps.store) }
+    this.#deps = deps
     this.#backoff = new Backoff(deps.retryPolicy ?? defaultRetryPolicy)
   }
 

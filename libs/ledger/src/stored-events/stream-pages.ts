@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import { livesEmptiedEventType } from '#room'
-import { canHideEvents, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
+import { canHideEvents, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RawEventLog, type RecordedEvent } from '#store'
 import { isOwnEvent } from './own-events.js'
 import { getCallbackEvidence } from './stored-callback.js'
 
@@ -51,7 +51,7 @@ const ignoreAccessDenied = (error: unknown): EventPage => {
 }
 
 /** Yields at least the given revisions, in order. No stream read stays open while the caller works. */
-async function* readIncludingHidden(log: EventLog, stream: string, revisions?: readonly number[]): AsyncGenerator<RecordedEvent> {
+async function* readIncludingHidden(log: RawEventLog, stream: string, revisions?: readonly number[]): AsyncGenerator<RecordedEvent> {
   let last: RecordedEvent | undefined
   for (const read of planReads(revisions)) {
     // A stream with missing revisions can be ahead of the planned read.
@@ -75,12 +75,13 @@ async function* readIncludingHidden(log: EventLog, stream: string, revisions?: r
  * Reads a stream in bounded memory, including events that were deleted, truncated, or protected by an ACL on EventStoreDB. The server hides
  * such events from stream reads, but keeps them in its log until a scavenge. Exports, the feed, and `migrate` can therefore still deliver
  * them. A stream that looks empty costs a search of the log, so use `readOptionalStream` if the stream may not exist.
+ * Foreign events are included, because they can contain personal data too.
  * @param revisions The revisions to read, in ascending order. Default: all.
  * @throws StoreUnavailableError
  */
 export async function* readStoredEvents(log: EventLog, stream: string, revisions?: readonly number[]): AsyncGenerator<RecordedEvent> {
   let index = 0
-  for await (const event of readIncludingHidden(log, stream, revisions)) {
+  for await (const event of readIncludingHidden(log.raw, stream, revisions)) {
     while ((revisions?.[index] ?? Infinity) < event.revision) {
       index += 1
     }
@@ -91,7 +92,7 @@ export async function* readStoredEvents(log: EventLog, stream: string, revisions
 }
 
 export const readLastVisibleEvent = async (log: EventLog, stream: string): Promise<RecordedEvent | undefined> =>
-  (await Array.fromAsync(log.readStream(stream, { direction: 'backwards', limit: 1 })).catch(ignoreAccessDenied))[0]
+  (await Array.fromAsync(log.raw.readStream(stream, { direction: 'backwards', limit: 1 })).catch(ignoreAccessDenied))[0]
 
 /** Like `readStoredEvents`, for a stream that may not exist. It searches the log only if the server restricts the stream. */
 export async function* readOptionalStream(log: EventLog, stream: string): AsyncGenerator<RecordedEvent> {

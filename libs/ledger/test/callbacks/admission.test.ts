@@ -6,6 +6,7 @@ import { buildCreateCallback, buildDestroyCallback } from '../../../../test/supp
 import { createInstance, request } from '../../../../test/support/rewrite-fixture.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createTestReceiver } from './receiver.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const now = '2026-03-26T18:00:00.000Z'
 const command = 'Live.CallbackAfterCreateRoom'
@@ -53,7 +54,10 @@ it('does not add to an expired room that an interrupted retention run has half m
   const readStream = (stream, options) =>
     store.readStream(stream, stream === 'room-hall' ? { ...options, from: options?.from || 1 } : options)
 
-  expect(await createTestReceiver({ ...store, readStream }, { days: 30 }).receive(create)).toEqual({ kind: 'ignored', cause: 'expired' })
+  expect(await createTestReceiver(withRawView({ ...store, readStream }), { days: 30 }).receive(create)).toEqual({
+    kind: 'ignored',
+    cause: 'expired',
+  })
 })
 
 /** Records broadcasts in a room that is named after its owner. */
@@ -76,7 +80,7 @@ it("skips duplicates between any two writes of the ledger's first erasure", asyn
   await erase({
     ...store,
     rewrite: async (replacements) => {
-      const isRewritten = await store.rewrite!(replacements)
+      const isRewritten = await store.rewrite(replacements)
       for (const { kind } of await receiveAll(callbacks)) {
         kinds.add(kind)
       }
@@ -90,15 +94,17 @@ it("skips duplicates between any two writes of the ledger's first erasure", asyn
 it('skips a duplicate whose event is erased between the admission check and the append', async () => {
   const { store, account, callbacks, erase, events } = await recordBroadcasts(1)
   let erasure: Promise<unknown> | undefined
-  const { receive } = createTestReceiver({
-    ...store,
-    async *readStream(stream, options) {
-      if (stream.includes(account)) {
-        await (erasure ??= erase())
-      }
-      yield* store.readStream(stream, options)
-    },
-  })
+  const { receive } = createTestReceiver(
+    withRawView({
+      ...store,
+      async *readStream(stream, options) {
+        if (stream.includes(account)) {
+          await (erasure ??= erase())
+        }
+        yield* store.readStream(stream, options)
+      },
+    }),
+  )
 
   expect(await receive(callbacks[1]!)).toEqual({ kind: 'duplicate', cause: 'erased' })
   expect(serializeEvents(await events())).not.toContain(account)

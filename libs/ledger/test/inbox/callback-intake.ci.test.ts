@@ -9,6 +9,7 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const time = Date.now() - 3_600_000
 const create = (roomId: string) => buildCreateCallback(roomId, 'anna', time)
@@ -37,7 +38,7 @@ describe('the callback intake', () => {
   })
 
   it('moves callbacks to the inbox after 200 ms while an erasure locks a stream', async () => {
-    const store = await openSqliteEventStore(join(createDataDir(), 'store.db'))
+    const store = withRawView(await openSqliteEventStore(join(createDataDir(), 'store.db')))
     onTestFinished(() => store.close())
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
@@ -65,7 +66,7 @@ describe('the callback intake', () => {
     ['is catching up', false, 'inbox'],
     ['has caught up', true, 'recorded'],
   ])('limits the wait for SQLite to 200 ms only during a rebuild (the room index %s)', async (_state, caughtUp, kind) => {
-    const store = await openSqliteEventStore(join(createDataDir(), 'store.db'))
+    const store = withRawView(await openSqliteEventStore(join(createDataDir(), 'store.db')))
     onTestFinished(() => store.close())
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
@@ -195,15 +196,17 @@ describe.each([{ alwaysDeduplicates: true }, { alwaysDeduplicates: false }])('th
     const { send, start, intake } = openIntake(createDataDir())
     await Promise.all([send(buildMemberCallback('denied', 'Enter', ['passer-by'], time)), send(create('b'))])
 
-    start({
-      ...store,
-      readStream: (stream, options) => {
-        if (stream === 'room-denied') {
-          throw new StreamAccessDeniedError(stream, 'Access denied')
-        }
-        return store.readStream(stream, options)
-      },
-    })
+    start(
+      withRawView({
+        ...store,
+        readStream: (stream, options) => {
+          if (stream === 'room-denied') {
+            throw new StreamAccessDeniedError(stream, 'Access denied')
+          }
+          return store.readStream(stream, options)
+        },
+      }),
+    )
     await intake.flush()
 
     expect(await listStreams(store)).toEqual([expect.stringMatching(/^callbackQuarantine-/), 'room-b'])

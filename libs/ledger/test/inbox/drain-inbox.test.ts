@@ -4,6 +4,7 @@ import { createNonRoomEvent, type EventStore } from '#store'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const time = Date.now() - 3_600_000
 const gift = { CallbackCommand: giftHook }
@@ -72,7 +73,7 @@ describe('a drain into a long stream of gifts, on a store that does not always d
     const { send, start, intake } = openIntake(createDataDir())
     await Promise.all(['a', 'b', 'c'].flatMap((id) => [send(gift, { occurrence: id }), send(buildCreateCallback(id, 'anna', time))]))
 
-    start({ ...store, readStream }, { eventIndex: index })
+    start(withRawView({ ...store, readStream }), { eventIndex: index })
     await intake.flush()
 
     expect(store.revisionOf!(stream) + 1).toBe(storedCount + 3)

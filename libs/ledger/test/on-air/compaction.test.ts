@@ -8,6 +8,7 @@ import type { EventStore } from '#store'
 import { buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, now } from '../inbox/intake-fixture.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const start = Date.now() - 3_600_000
 const tomorrow = start + 86_400_000
@@ -27,7 +28,7 @@ const toIncoming = (body: object) => ({ body: JSON.stringify(body), receivedFrom
 const setUp = async () => {
   const memoryStore = createMemoryStore()
   const probe = { eventsRead: 0, isIndexAvailable: true }
-  const store: EventStore = {
+  const store: EventStore = withRawView({
     ...memoryStore,
     async *readStream(...args) {
       for await (const event of memoryStore.readStream(...args)) {
@@ -35,7 +36,7 @@ const setUp = async () => {
         yield event
       }
     },
-  }
+  })
   const index = await openRoomIndex({ store: memoryStore, file: join(createDataDir(), 'directory.db') })
   onTestFinished(() => index.stop())
   const roomIndex: typeof index = {

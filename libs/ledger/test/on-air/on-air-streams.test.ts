@@ -4,6 +4,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { decideOnAirEvents, OnAirStreamStore } from '../../src/on-air/on-air-streams.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const report: PresenceCallback = {
   type: 'PresenceChanged',
@@ -17,11 +18,11 @@ const report: PresenceCallback = {
 describe('appending on-air events', () => {
   it('records a redelivered callback again if its event was lost when a backup was restored', async () => {
     let server = createMemoryStore()
-    const store = {
+    const store = withRawView({
       invalidation: server.invalidation,
       append: (...args) => server.append(...args),
       readStream: (...args) => server.readStream(...args),
-    } as EventStore
+    }) as EventStore
     const stamp = { sdkAppId: 1, now: () => report.occurredAt }
     const streams = new OnAirStreamStore(store, createRoomLedger(store, stamp), stamp)
     const deliver = async () => (await streams.append('show', (state) => decideOnAirEvents(state, [report]))).written

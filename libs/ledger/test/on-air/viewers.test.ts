@@ -5,6 +5,7 @@ import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 
 const report: PresenceCallback = {
   type: 'PresenceChanged',
@@ -34,7 +35,7 @@ describe('the handling of member callbacks about viewers', () => {
   it('ignores a viewer who enters or leaves, and does not access the store', async () => {
     const useStore = vi.fn<() => never>()
 
-    expect(await receiveReport({ readStream: useStore, append: useStore, head: useStore }, true)).toEqual({ kind: 'ignored' })
+    expect(await receiveReport(withRawView({ readStream: useStore, append: useStore, head: useStore }), true)).toEqual({ kind: 'ignored' })
     expect(useStore).not.toHaveBeenCalled()
   })
 
@@ -43,7 +44,7 @@ describe('the handling of member callbacks about viewers', () => {
       throw new StoreUnavailableError('The store is down')
     })
 
-    expect(await receiveReport({ readStream }, false)).toEqual({ kind: 'ignored' })
+    expect(await receiveReport(withRawView({ readStream }), false)).toEqual({ kind: 'ignored' })
     expect(readStream).toHaveBeenCalled()
   })
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { EventStore, ExpectedRevision, LogBatch, RecordedEvent } from '#store'
+import type { RawEventStore, ExpectedRevision, LogBatch, RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { withRetry } from './retry.js'
 
@@ -14,7 +14,7 @@ const toExpectedRevision = (lastRevision: number): ExpectedRevision => (lastRevi
  * out of log reads.
  */
 export const createRevisionGapAppender =
-  (connection: EsdbConnection, append: EventStore['append'], retryForMs: number): NonNullable<EventStore['appendAfterGap']> =>
+  (connection: EsdbConnection, append: RawEventStore['append'], retryForMs: number): RawEventStore['appendAfterGap'] =>
   async (stream, events, lastRevision, firstRevision) => {
     if (firstRevision > lastRevision + 1) {
       await withRetry(connection, retryForMs, () => connection.client.setStreamMetadata(stream, { truncateBefore: firstRevision }))

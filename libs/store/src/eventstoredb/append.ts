@@ -1,5 +1,5 @@
 import { WrongExpectedVersionError } from '@eventstore/db-client'
-import { checkAppend, type AppendResult, type EventStore, type EventToAppend, type ExpectedRevision, type RecordedEvent } from '#store'
+import { checkAppend, type AppendResult, type RawEventStore, type EventToAppend, type ExpectedRevision, type RecordedEvent } from '#store'
 import { createBatchAppender } from './batch-append.js'
 import type { EsdbConnection } from './connection.js'
 import type { EsdbReader } from './read.js'
@@ -9,7 +9,7 @@ import { createRetryPolicy } from './retry.js'
  * Retries an append while its outcome is unknown. Every attempt uses the original event IDs and expected revision, because the server uses
  * both to detect a duplicate. A different expected revision would make the server write the events twice.
  */
-export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbReader, retryForMs: number): EventStore['append'] => {
+export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbReader, retryForMs: number): RawEventStore['append'] => {
   const tryAppend = createBatchAppender(connection)
   return async (stream, events, expected) => {
     const retryPolicy = createRetryPolicy(connection, retryForMs)

@@ -3,7 +3,7 @@ import {
   readMatchingFromLog,
   StoreUnavailableError,
   CacheInvalidation,
-  type EventStore,
+  type RawEventStore,
   type EventToAppend,
 } from '#store'
 import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './append-after-gap.js'
@@ -15,6 +15,9 @@ import { createStoreClosedError } from './retry.js'
 import { readLastScavenge } from './scavenges.js'
 import { createLogFollower } from './log-follower.js'
 import { LogReplacementDetector } from './log-replacement.js'
+
+/** The server cannot rewrite events. `createRewritableStore` adds that method. */
+export type ServerStore = Omit<RawEventStore, 'rewrite'>
 
 /** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
 const maxAppendsInFlight = 10_000
@@ -44,7 +47,7 @@ export interface EsdbEventStoreDeps {
  * The server does not report whether it deduplicated an append. `idempotent` is true if the log was known to have reached the returned
  * position before the append, and `unknown` otherwise.
  */
-export const createEsdbEventStore = ({ connection, reader, retryForMs, head, namePrefix = '' }: EsdbEventStoreDeps): EventStore => {
+export const createEsdbEventStore = ({ connection, reader, retryForMs, head, namePrefix = '' }: EsdbEventStoreDeps): ServerStore => {
   const { closing } = connection
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
@@ -55,7 +58,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head, nam
   let lastWriteAt = -Infinity
   let knownHead = head
 
-  const append: EventStore['append'] = async (stream, events, expected) => {
+  const append: RawEventStore['append'] = async (stream, events, expected) => {
     const headBeforeAppend = knownHead
     const result = await appendToServer(stream, events, expected)
     // Even a conflict proves that the server can process writes. An append without events proves nothing, because it is only a read.

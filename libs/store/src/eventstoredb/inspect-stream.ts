@@ -1,5 +1,5 @@
 import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
-import { StreamAccessDeniedError, type EventStore, type EventToAppend, type StreamInspection, type StreamRestriction } from '#store'
+import { StreamAccessDeniedError, type RawEventStore, type EventToAppend, type StreamInspection, type StreamRestriction } from '#store'
 import { classifyClientError } from './client-errors.js'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
@@ -25,7 +25,7 @@ const unreachableRevision = 2 ** 52
 export interface StreamInspectorDeps {
   readonly connection: EsdbConnection
   readonly reader: EsdbReader
-  readonly append: EventStore['append']
+  readonly append: RawEventStore['append']
   readonly retryForMs: number
 }
 

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { StoreUnavailableError, type EventStore } from '#store'
+import { StoreUnavailableError, type RawEventStore } from '#store'
 import type { ProjectionDefinition, Projections } from '#store/projections'
 import { diagnoseCertificates } from './certificate.js'
 import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
@@ -105,5 +105,5 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
 }
 
 /** Opens only the event store. Throws the same errors as `openEventStoreDb`. */
-export const openEsdbStoreWithoutProjections = async (options: EsdbEventStoreOptions): Promise<EventStore> =>
+export const openEsdbStoreWithoutProjections = async (options: EsdbEventStoreOptions): Promise<RawEventStore> =>
   (await openEventStoreDb(options)).store

@@ -1,4 +1,5 @@
-import { StreamAccessDeniedError, type EventStore, type FollowOptions, type LogBatch, type RecordedEvent } from '#store'
+import { StreamAccessDeniedError, type FollowOptions, type LogBatch, type RecordedEvent } from '#store'
+import type { ServerStore } from './esdb-event-store.js'
 
 /**
  * Confines a store to the streams whose names begin with `namePrefix`, such as `prod.`, and hides that prefix from its callers.
@@ -6,7 +7,7 @@ import { StreamAccessDeniedError, type EventStore, type FollowOptions, type LogB
  * `head` stays the end of the server's whole log. To find its own last event, an idle ledger would have to scan everything that other
  * applications have written since.
  */
-export const withStreamPrefix = (store: EventStore, namePrefix: string): EventStore => {
+export const withStreamPrefix = (store: ServerStore, namePrefix: string): ServerStore => {
   if (namePrefix === '') {
     return store
   }
@@ -49,7 +50,7 @@ export const withStreamPrefix = (store: EventStore, namePrefix: string): EventSt
     ...store,
     // An empty name must stay invalid.
     append: (stream, events, expected) => store.append(stream && addPrefix(stream), events, expected).catch(rethrow),
-    appendAfterGap: (stream, ...args) => store.appendAfterGap!(addPrefix(stream), ...args).catch(rethrow),
+    appendAfterGap: (stream, ...args) => store.appendAfterGap(addPrefix(stream), ...args).catch(rethrow),
     readStream: (stream, options) => toLedgerEvents(store.readStream(addPrefix(stream), options)),
     readAll: (options = {}) => toLedgerEvents(store.readAll({ ...options, prefixes: toServerFilter(options.prefixes) })),
     follow,

@@ -1,11 +1,12 @@
 import { LRUCache } from 'lru-cache'
-import { waitForRevision, type EventStore, type ReadStreamOptions, type RecordedEvent } from '#store'
+import { waitForRevision, type ReadStreamOptions, type RecordedEvent } from '#store'
+import type { ServerStore } from './esdb-event-store.js'
 
 /** A conflict matters only to the read that directly follows it, so old conflicts can be dropped. */
 const conflictLimits = { max: 10_000, ttl: 10_000 }
 
 /** Guarantees that a read after a conflict includes the events that caused the conflict. The server does not guarantee this. */
-export const withReadAfterConflict = (store: EventStore): EventStore => {
+export const withReadAfterConflict = (store: ServerStore): ServerStore => {
   /** For each stream, the revision that the latest conflict reported, until a read has reached it. */
   const unreadRevisions = new LRUCache<string, number>(conflictLimits)
 

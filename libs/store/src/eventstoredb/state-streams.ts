@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { KeyedMutex } from '#async'
-import { readStreamFromLog, type EventStore, type ReadStreamOptions, type RecordedEvent } from '#store'
+import { readStreamFromLog, type ReadStreamOptions, type RecordedEvent } from '#store'
+import type { ServerStore } from './esdb-event-store.js'
 
 /** How long the result of a stream's inspection is reused. Most reads that return nothing only look for new events. */
 const inspectionTtlMs = 10_000
@@ -9,7 +10,7 @@ const inspectionTtlMs = 10_000
  * Makes reads of the given streams complete even if a limit, a truncation, or a deletion hides their events. Those events are then read
  * from the log, which has them until the next scavenge. Otherwise, one setting on the server could undo an erasure or a legal hold.
  */
-export const withCompleteStateStreams = (store: EventStore, stateStreams: readonly string[]): EventStore => {
+export const withCompleteStateStreams = (store: ServerStore, stateStreams: readonly string[]): ServerStore => {
   const mutex = new KeyedMutex()
   const scans = new Map<string, { readonly events: readonly RecordedEvent[]; readonly position: bigint }>()
   const restrictions = new LRUCache<string, boolean>({ max: stateStreams.length, ttl: inspectionTtlMs })

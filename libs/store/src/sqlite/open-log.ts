@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { BroadcastChannel } from 'node:worker_threads'
-import { createLogGrowthSignal, StoreUnavailableError, type EventLog } from '#store'
+import { createLogGrowthSignal, StoreUnavailableError, type RawEventLog } from '#store'
 import { acquireFileSwapLock } from '#store/sqlite-file'
 import { createSqliteLogReader, wrapReaderWithErrorHandling, type LogPage, type SqliteLogReader } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
@@ -27,7 +27,7 @@ export const openCommitChannel = (path: string): BroadcastChannel => {
  *
  * @throws StoreUnavailableError
  */
-export const openSqliteEventLog = (path: string): EventLog => {
+export const openSqliteEventLog = (path: string): RawEventLog => {
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
   const commitChannel = openCommitChannel(realpathSync(path))

@@ -4,7 +4,7 @@ import {
   type ExclusiveAccess,
   followLog,
   CacheInvalidation,
-  type EventLog,
+  type RawEventLog,
   type LogBatch,
   type LogGrowthSignal,
   type ReadAllOptions,
@@ -22,7 +22,7 @@ export const createPagedEventLog = (
   reader: SqliteLogReader,
   growth: LogGrowthSignal,
   closing: AbortSignal,
-): Omit<EventLog, 'close'> & Pick<ExclusiveAccess, 'hasEvent'> => ({
+): Omit<RawEventLog, 'close'> & Pick<ExclusiveAccess, 'hasEvent'> => ({
   engine: 'sqlite',
   invalidation: new CacheInvalidation(),
   readStream: (stream, options = {}) => readStreamPages(reader, stream, options),

@@ -4,7 +4,7 @@ import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:time
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
-import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type EventReplacement } from '#store'
+import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type RawEventStore, type EventReplacement } from '#store'
 import { assertFreeSpace, measureUsedBytes } from '#store/sqlite-file'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { retryWhileBusy, withoutBusyWait } from './busy-wait.js'
@@ -41,7 +41,7 @@ export interface SqliteEventStoreOptions {
  * @example
  * const store = await openSqliteEventStore('data/room-ledger.db')
  */
-export const openSqliteEventStore = async (options: string | SqliteEventStoreOptions): Promise<EventStore> => {
+export const openSqliteEventStore = async (options: string | SqliteEventStoreOptions): Promise<RawEventStore> => {
   const { path, integrityLimits, logger }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
   return createSqliteEventStore(await openStoreFile(path, integrityLimits), { path, logger })
 }
@@ -66,7 +66,7 @@ const blockedWarningIntervalMs = 60_000
 export const createSqliteEventStore = (
   file: StoreFile,
   { path: configuredPath = file.path, logger }: Partial<SqliteEventStoreOptions> = {},
-): EventStore => {
+): RawEventStore => {
   const { head: headFile, path, corruption, close } = file
   const closing = new AbortController()
   const growth = createLogGrowthSignal()

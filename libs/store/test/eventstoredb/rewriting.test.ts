@@ -14,7 +14,7 @@ const anonymize = (before: RecordedEvent, alias = 'nobody'): EventReplacement =>
 
 const anonymizeStream = async (store: EventStore, stream: string, alias?: string): Promise<readonly RecordedEvent[]> => {
   const replacements = (await collect(store.readStream(stream))).map((before) => anonymize(before, alias))
-  expect(await store.rewrite!(replacements)).toBe(true)
+  expect(await store.rewrite(replacements)).toBe(true)
   return replacements.map(({ after: rewrittenEvents }) => rewrittenEvents)
 }
 
@@ -96,7 +96,7 @@ describe('rewriting events on EventStoreDB', () => {
     const { store, other } = await start()
     const staleReplacements = (await collect(other.readStream('room-shared'))).map((before) => anonymize(before))
     const rewrittenEvents = await anonymizeStream(store, 'room-shared')
-    expect(await other.rewrite!(staleReplacements)).toBe(false)
+    expect(await other.rewrite(staleReplacements)).toBe(false)
     expect(await collect(other.readStream('room-shared'))).toEqual(rewrittenEvents)
   })
 
@@ -104,7 +104,7 @@ describe('rewriting events on EventStoreDB', () => {
     const { store, other } = await start()
     const replacements = (await collect(store.readStream('room-ann'))).map((before) => anonymize(before))
     await appendOk(other, 'room-ann', [numberedEvent(4)])
-    expect(await store.rewrite!(replacements)).toBe(false)
+    expect(await store.rewrite(replacements)).toBe(false)
     expect(await collect(store.readStream('room-ann'))).toHaveLength(5)
   })
 

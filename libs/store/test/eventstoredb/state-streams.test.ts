@@ -31,7 +31,7 @@ const prepare = async (server: { readonly url: string }, restrict: Restrict) => 
     )
   }
   for (const before of await Array.fromAsync(store.readStream('room-1'))) {
-    await store.rewrite!([{ before, after: { ...before, data: { n: null } } }])
+    await store.rewrite([{ before, after: { ...before, data: { n: null } } }])
   }
   const client = EventStoreDBClient.connectionString(server.url)
   onTestFinished(() => client.dispose())

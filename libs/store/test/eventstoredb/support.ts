@@ -1,6 +1,7 @@
 import { afterEach } from 'vitest'
 import type { EventStore } from '#store'
 import { startDouble, type Double, type DoubleOptions } from '../../../../test/double/index.js'
+import { withRawView } from '../../../../test/support/raw-view.js'
 import { openEsdbStoreWithoutProjections, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
 
 /** Starts protocol doubles and opens stores on them. All of them are closed after each test. */
@@ -18,7 +19,7 @@ export const useEsdbDoubles = () => {
       return double
     },
     async openStore(double: { readonly url: string }, options: Partial<EsdbEventStoreOptions> = {}): Promise<EventStore> {
-      const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, ...options })
+      const store = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url, ...options }))
       resources.push(store)
       return store
     },

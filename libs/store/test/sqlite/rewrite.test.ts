@@ -52,7 +52,7 @@ describe('rewriting events', () => {
     expect(getRevisions()).toEqual([19, -1])
 
     const replacements = accountEvents.map(anonymize)
-    await store.rewrite!(replacements)
+    await store.rewrite(replacements)
     expect(getRevisions()).toEqual([-1, 19])
     const expected = before.map((event) => replacements.find(({ before }) => before.position === event.position)?.after ?? event)
     expect(await collect(store.readAll())).toEqual(expected)
@@ -70,7 +70,7 @@ describe('rewriting events', () => {
     const { store } = await openForTest()
     await fillStore(store, 1, 3)
     const before = await collect(store.readAll())
-    await expect(store.rewrite!(before.map(anonymize))).rejects.toThrow('The last event')
+    await expect(store.rewrite(before.map(anonymize))).rejects.toThrow('The last event')
     expect(await collect(store.readAll())).toEqual(before)
   })
 })
@@ -88,8 +88,8 @@ describe('compacting the store', () => {
         followedPositions.push(...events.map(({ position }) => position))
       }
     })()
-    await store.rewrite!(accountEvents.map(anonymize))
-    await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === accountName).map(anonymize))
+    await store.rewrite(accountEvents.map(anonymize))
+    await store.rewrite((await collect(store.readAll())).filter(({ data }) => data['who'] === accountName).map(anonymize))
     const before = await collect(store.readAll())
     const size = statSync(path).size + statSync(`${path}-wal`).size
 

@@ -4,7 +4,7 @@ import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
 import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson, type StatedOwnerChange } from '#audit/export'
 import { accessLogStream, ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
-import { bisectStream, withForeignEvents, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
@@ -109,7 +109,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     }
 
     const origin = this.signingKey.verifier.name
-    const source = { store: withForeignEvents(this.store), log: this.auditLog }
+    const source = { store: this.store, log: this.auditLog }
     const selection = {
       subjectEventIds: subject === undefined ? undefined : await this.erasurePlanner.listEventIds(subject),
       filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
@@ -164,7 +164,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
    */
   private async isKnownRoom(roomId: string, restores: readonly RestoreRecord[]): Promise<boolean> {
     const roomStream = toRoomStreamName(roomId)
-    const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1, includeForeign: true }))
+    const events = await Array.fromAsync(this.store.raw.readStream(roomStream, { limit: 1 }))
     const missingEvents = [...(this.checkpoints.listMissingEvents() ?? []), ...restores.flatMap((restore) => restore.missingEvents)]
     return events.length > 0 || missingEvents.some(({ stream }) => stream === roomStream)
   }

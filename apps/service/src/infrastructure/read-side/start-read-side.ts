@@ -4,7 +4,7 @@ import { openAuditLogReader } from '#audit'
 import { openIndexReader } from '#index'
 import { serveProjectors, startProjectorThread, type ProjectorThread } from '#index/derived'
 import { merkleTreeStreams, type LogTaskRunner } from '#ledger'
-import type { EventStore } from '#store'
+import type { RawEventLog } from '#store'
 import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings } from './thread.js'
 
 /**
@@ -12,7 +12,7 @@ import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings 
  * @throws StoreUnavailableError
  * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
-export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
+export const startReadSide = async (settings: ReadSideSettings, store: RawEventLog, logger: Logger) => {
   const { getProjector, runTask, stop } = await startProjectorThread(() => spawn(settings), logger, store.invalidation)
   return {
     roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger)),

@@ -7,13 +7,13 @@ import type { Settings } from '#platform/settings'
 import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/derived'
 import { nonRoomStreams, openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
-import type { EventLog } from '#store'
+import type { RawEventLog } from '#store'
 
 /** The settings that the worker thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
 /** Returns the options that both the main thread and the worker thread use to open a read-model database. */
-export const getReadModelFileOptions = (name: string, { dataDir }: ReadSideSettings, store: EventLog, logger: Logger) => ({
+export const getReadModelFileOptions = (name: string, { dataDir }: ReadSideSettings, store: RawEventLog, logger: Logger) => ({
   file: getReadModelFilePath(dataDir, name),
   store,
   logger,
@@ -28,7 +28,7 @@ export const createProjectorFactory =
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
     const getOptions = (name: string) => ({
-      ...getReadModelFileOptions(name, settings, store, logger),
+      ...getReadModelFileOptions(name, settings, store.raw, logger),
       onStatusChange: () => onChange(name),
     })
     const indexOptions = { ...getOptions('directory'), isRoomNotFound, monitoredPrefixes: nonRoomStreams }

@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { withoutForeignEvents, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import { StoreUnavailableError, type EventLog, type RawEventLog, type RecordedEvent } from '#store'
 import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
 import {
   hashLeaf,
@@ -22,7 +22,7 @@ import {
 import type { LedgerStatement } from '../statement.js'
 
 export interface ExportSource {
-  readonly store: Pick<EventStore, 'readAll' | 'readStream'>
+  readonly store: EventLog
   readonly log: Pick<AuditLog, 'streams' | 'status' | 'indexOf' | 'indexAt' | 'readEvents' | 'leafHash' | 'inclusion' | 'consistency'>
 }
 
@@ -92,7 +92,7 @@ const isShortPeriod = ({ from, to }: ExportFilter): boolean =>
  * events, and all restore records. Returns undefined if the log must be read instead. That is necessary if the room's earliest
  * events cannot be read from its streams, or if an erasure has changed a restore record.
  */
-const openRoomReader = async (store: ExportSource['store'], roomId: string, types: ExportFilter['types']) => {
+const openRoomReader = async (store: RawEventLog, roomId: string, types: ExportFilter['types']) => {
   const stream = toRoomStreamName(roomId)
   const [firstEvent] = await Array.fromAsync(store.readStream(stream, { limit: 1 }))
   const restores = await Array.fromAsync(store.readStream(restoresStream))
@@ -162,12 +162,13 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
   const { filter, subjectEventIds, missingEvents } = selection
   const { size } = selection.checkpoint
   const isFiltered = hasExportFilter(filter)
-  const room = filter.roomId === undefined || isShortPeriod(filter) ? undefined : await openRoomReader(store, filter.roomId, filter.types)
+  const room =
+    filter.roomId === undefined || isShortPeriod(filter) ? undefined : await openRoomReader(store.raw, filter.roomId, filter.types)
   const selector = createExportSelector(filter)
   const readAfter = (last?: RecordedEvent): AsyncIterable<RecordedEvent> =>
     isFiltered
       ? (room?.(last) ?? readThroughIndex(log, selection, selector, last?.position))
-      : store.readAll({ after: last?.position, prefixes: log.streams })
+      : store.raw.readAll({ after: last?.position, prefixes: log.streams })
   const readsEveryLeaf = !isFiltered && !missingEvents
   const isSelected = (event: RecordedEvent): boolean => {
     const isRestore = event.stream === restoresStream
@@ -224,7 +225,7 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
     }
     // Detect an erasure in progress. An erasure appends an event to the `erasing` stream before it changes any event, but it writes its
     // erasure records only afterward.
-    for await (const { data } of withoutForeignEvents(store).readStream('erasing')) {
+    for await (const { data } of store.readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpointError()
       }

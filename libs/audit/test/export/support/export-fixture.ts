@@ -26,6 +26,7 @@ import {
 import type { VerifyExportOptions } from '../../../src/export/verify/verify-export.js'
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
 import { createMemoryEventIndex } from '../../support/memory-event-index.js'
+import { withRawView } from '../../../../../test/support/raw-view.js'
 
 export const origin = 'ledger.example/1'
 
@@ -132,14 +133,14 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
     nodes.push(...tree.append(leafHash))
   }
   const indexesById = new Map(events.map(({ id }, index) => [id, index]))
-  const store: Pick<EventStore, 'readAll' | 'readStream'> = {
+  const store: EventStore = withRawView({
     readAll: async function* ({ after = -1n } = {}) {
       yield* events.filter(({ position }) => position > after)
     },
     readStream: async function* (stream, { from = 0 } = {}) {
       yield* events.filter((event) => event.stream === stream && event.revision >= from)
     },
-  }
+  })
   const source: ExportSource = {
     store,
     log: {

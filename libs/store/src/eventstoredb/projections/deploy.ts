@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import type { EventStore } from '#store'
+import type { RawEventStore } from '#store'
 import type { EsdbConnection } from '../connection.js'
 import { isTransient } from '../client-errors.js'
 import { withRetry } from '../retry.js'
@@ -91,7 +91,7 @@ const leasePollIntervalMs = 50
  * Runs `work` while holding a lease that is shared by all instances on the same store. The lease is acquired by an append with optimistic
  * concurrency. A lease can expire, and waiting for it can time out, so `work` must be safe to run in two instances at once.
  */
-export const withDeploymentLease = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
+export const withDeploymentLease = async (store: RawEventStore, work: () => Promise<void>): Promise<void> => {
   const holder = randomUUID()
   /**
    * Appends an event to the lease stream.

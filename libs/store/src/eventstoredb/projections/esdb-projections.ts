@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import type { EventStore } from '#store'
+import type { RawEventStore } from '#store'
 import type { ProjectionDefinition, Projections, ProjectionStatus } from '#store/projections'
 import { createCategoryReader } from '../categories.js'
 import type { EsdbConnection } from '../connection.js'
@@ -36,7 +36,7 @@ const rebuildPollIntervalMs = 100
 /** Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
   connection: EsdbConnection,
-  store: EventStore,
+  store: RawEventStore,
   definitions: readonly ProjectionDefinition[],
   { check, logger, namePrefix = '' }: EsdbProjectionsOptions & { readonly namePrefix?: string },
 ): Projections => {

@@ -1,5 +1,5 @@
 import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
-import type { EventLog, Json, RecordedEvent } from '#store'
+import type { RawEventLog, Json, RecordedEvent } from '#store'
 
 /**
  * Reads a projection's output stream, and skips the entries that were emitted before the projection's last reset. The server tags each
@@ -11,7 +11,7 @@ import type { EventLog, Json, RecordedEvent } from '#store'
  * @param getEpoch Returns a projection's current epoch, or undefined if the ID does not belong to one of the ledger's projections.
  */
 export async function* readEmitted(
-  log: EventLog,
+  log: RawEventLog,
   getEpoch: (projectionId: number) => Promise<number | undefined>,
   stream: string,
   { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER }: ReadEmittedOptions = {},

@@ -1,7 +1,8 @@
 import type { Logger } from 'pino'
 import { KeyedMutex } from '#async'
-import { UnreadableLedgerError, type EventStore } from '#store'
+import { UnreadableLedgerError } from '#store'
 import { createRewriteOverlay, isRewriteChunk } from './overlay.js'
+import type { ServerStore } from '../esdb-event-store.js'
 
 /** The server stream that stores the replacement events. It is hidden from readers of the log. */
 export const overlayStream = 'rewrittenEvents'
@@ -22,7 +23,7 @@ export class OverlayLoader {
   private loadedAtCount = -1
 
   constructor(
-    private readonly store: EventStore,
+    private readonly store: ServerStore,
     private readonly logger?: Logger,
   ) {}
 

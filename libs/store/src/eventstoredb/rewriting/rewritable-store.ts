@@ -5,7 +5,7 @@ import {
   createNonRoomEvent,
   StoreUnavailableError,
   StreamAccessDeniedError,
-  type EventStore,
+  type RawEventStore,
   type ExpectedRevision,
   type FollowOptions,
   type LogBatch,
@@ -13,6 +13,7 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '#store'
+import type { ServerStore } from '../esdb-event-store.js'
 import { OverlayLoader, overlayStream } from './overlay-loader.js'
 import { splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
 
@@ -38,7 +39,7 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  * Adds `rewrite` to a store whose events are immutable. Replacement events are stored in a separate stream and applied on every read.
  * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
-export const createRewritableStore = async (store: EventStore, logger?: Logger) => {
+export const createRewritableStore = async (store: ServerStore, logger?: Logger) => {
   const loader = new OverlayLoader(store, logger)
   const mutex = new KeyedMutex()
   const hasRewrites = (): boolean => loader.overlay.revision >= 0
@@ -104,7 +105,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     return -1
   }
 
-  const append: EventStore['append'] = async (stream, events, expected) => {
+  const append: RawEventStore['append'] = async (stream, events, expected) => {
     const lastSegment = loader.overlay.getSegments(stream).at(-1)!
     const { first, shift } = lastSegment
     if (first === 0 && shift === 0) {
@@ -133,7 +134,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
     }
   }
 
-  const rewrite: EventStore['rewrite'] = (replacements) =>
+  const rewrite: RawEventStore['rewrite'] = (replacements) =>
     mutex.runExclusive('rewrite', async () => {
       if (replacements.length === 0) {
         return true
@@ -198,7 +199,7 @@ export const createRewritableStore = async (store: EventStore, logger?: Logger) 
   }
 
   await syncRewrites()
-  const rewritableStore: EventStore = {
+  const rewritableStore: RawEventStore = {
     ...store,
     append,
     readStream: (stream, options = {}) => (hasRewrites() ? readStream(stream, options) : store.readStream(stream, options)),
