@@ -31,7 +31,6 @@ export const enrichOpenApiOperation = (
   } = operationDetails[id] ?? {}
   const { parameters = [], requestBody } = operation
   const isPublic = operation.security === undefined
-  const parameterNames = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
   for (const parameter of parameters) {
     // Nest adds a `type` to a parameter that is either a string or an array, which would contradict its alternatives.
     if ('schema' in parameter && parameter.schema && 'oneOf' in parameter.schema) {
@@ -82,9 +81,8 @@ export const enrichOpenApiOperation = (
       ? (['not-found'] as const)
       : []),
     ...(requestBody ? (['payload-too-large', 'unsupported-media-type'] as const) : []),
-    ...(parameterNames.has('minPosition') || completeness?.readsIndex || completeness?.content === 'file'
-      ? (['not-caught-up'] as const)
-      : []),
+    // On EventStoreDB, every authenticated request waits until the read models have applied the latest erasure.
+    ...(isPublic ? [] : (['not-caught-up'] as const)),
     'invalid-request',
     'not-ready',
     'overloaded',

@@ -124,7 +124,7 @@ const ownerChanges: OperationDetails = {
 const cursorProblems: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
 /** These endpoints are public unless METRICS_SCOPE or DOCS_SCOPE restricts them. */
 const optionalAuthProblems: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
-const merkleTreeProblems: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
+const merkleTreeProblems: readonly ProblemType[] = ['ledger-inconsistent']
 
 /** The details that cannot be derived from types, by operation ID. The end-to-end tests validate every response against the result. */
 export const operationDetails: { readonly [operationId: string]: OperationDetails } = {
@@ -153,13 +153,13 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   seekConsumer: { problems: cursorProblems },
   setWebhook: {
     responses: { 200: [], 201: ['Location'] },
-    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', 'not-caught-up', ...cursorProblems],
+    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', ...cursorProblems],
   },
   seekWebhook: { problems: cursorProblems },
   skipEvent: { problems: cursorProblems },
   listAnomalies: notFound,
-  reviewAnomaly: { problems: ['not-found', 'not-caught-up'] },
-  reviewAnomalies: { problems: ['not-found', 'not-caught-up'] },
+  reviewAnomaly: notFound,
+  reviewAnomalies: notFound,
   listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
   sumBroadcasts: { textExamples: { 'text/csv': 'key,broadcasts,seconds\r\nmaya,3,22800\r\n' } },
   listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
@@ -167,7 +167,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   listAuditOwnerChanges: ownerChanges,
   listActivity: { textExamples: { 'text/csv': 'at,roomId,type\r\n2026-03-26T17:29:16.000Z,live-42,OwnerChangeRequested\r\n' } },
   getEvidence: { problems: ['not-found', ...merkleTreeProblems], textExamples: { 'application/zip': 'PK…' } },
-  getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
+  getRecordedEvent: notFound,
   getLatestCheckpoint: { problems: merkleTreeProblems, textExamples: { 'text/plain': exampleCheckpoint } },
   acknowledgeRestore: { problems: ['nothing-to-acknowledge', ...merkleTreeProblems] },
   proveInclusion: { problems: ['not-found', ...merkleTreeProblems] },
@@ -194,7 +194,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
   eraseAccount: {
     responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
-    problems: ['account-in-use', 'legal-hold', 'not-caught-up'],
+    problems: ['account-in-use', 'legal-hold'],
   },
   placeLegalHold: { responses: { 200: [], 201: [] }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,

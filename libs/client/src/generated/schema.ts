@@ -4384,8 +4384,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not caught up yet; Not ready; Overloaded */
+    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -4505,16 +4505,6 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
     /** @description Callback still not recognized */
     'still-not-recognised': {
       headers: {
@@ -4573,16 +4563,6 @@ export interface components {
     /** @description Webhook URL not allowed */
     'address-not-allowed': {
       headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -5055,7 +5035,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5262,7 +5242,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5400,7 +5380,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5529,7 +5509,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6158,7 +6138,7 @@ export interface operations {
       422: components['responses']['vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6240,7 +6220,7 @@ export interface operations {
       422: components['responses']['vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6332,7 +6312,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6509,7 +6489,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6621,7 +6601,7 @@ export interface operations {
       404: components['responses']['not-found']
       422: components['responses']['still-not-recognised']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7057,7 +7037,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7134,7 +7114,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7189,7 +7169,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7252,7 +7232,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7306,7 +7286,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7402,7 +7382,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7436,7 +7416,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7508,7 +7488,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7563,7 +7543,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7618,7 +7598,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7798,7 +7778,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7868,7 +7848,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7999,7 +7979,7 @@ export interface operations {
       415: components['responses']['unsupported-media-type']
       422: components['responses']['address-not-allowed']
       429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8033,7 +8013,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8090,7 +8070,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8160,7 +8140,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8230,7 +8210,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8312,7 +8292,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8394,7 +8374,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8442,7 +8422,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8488,7 +8468,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8543,7 +8523,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8613,7 +8593,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8667,7 +8647,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8707,7 +8687,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8759,7 +8739,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8808,7 +8788,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8871,7 +8851,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8940,7 +8920,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9005,7 +8985,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9058,7 +9038,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9392,7 +9372,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9456,7 +9436,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9503,7 +9483,7 @@ export interface operations {
       404: components['responses']['not-found.room-not-known-at']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9545,7 +9525,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9601,7 +9581,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9690,7 +9670,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9896,7 +9876,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9953,7 +9933,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10063,7 +10043,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10146,7 +10126,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10198,7 +10178,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10262,7 +10242,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10340,7 +10320,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10403,7 +10383,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10447,7 +10427,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10711,7 +10691,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10767,7 +10747,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10826,7 +10806,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
