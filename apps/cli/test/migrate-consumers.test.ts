@@ -59,9 +59,12 @@ it('preserves feed consumers and their read positions when migrating from SQLite
 
   expect(await migrateLog(sqliteStore, server, withoutProgress)).toMatchObject({ difference: undefined })
   const after = openFeed(server)
-  expect(await after.consumers.list()).toEqual(await before.consumers.list())
+  // Each store has its own log positions.
+  const atAnyPosition = (registration: object) => ({ ...registration, changedAtPosition: expect.any(BigInt) })
+  expect(await after.consumers.list()).toEqual((await before.consumers.list()).map(atAnyPosition))
   for (const name of ['all', 'some']) {
-    expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))
+    const consumer = (await before.consumers.find(name))!
+    expect(await after.consumers.find(name)).toEqual({ ...consumer, registration: atAnyPosition(consumer.registration) })
   }
   expect(await after.read('all', 0)).toEqual(allEventIds.slice(4))
   expect(await after.read('some', 0)).toEqual(filteredEventIds.slice(1))

@@ -56,16 +56,17 @@ const produceAllEventTypes = async (world: World): Promise<void> => {
   await steps.destroy(roomId).set('Prefer', 'wait=10').expect(200)
   // The vendor rejects this command.
   await steps.changeOwner(`${prefix}-absent`, 'ben').expect(404)
-  // These commands get no clear response: one for a room that exists, and one for a room that never did.
+  // This update gets no clear response.
   await steps.create(`${prefix}-lost`).set('Prefer', 'wait=10').expect(200)
   await steps.setFaults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApiByCommand) })
-  const unclearResponses = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
-  await steps.setFaults()
-  for (const { body } of unclearResponses) {
+  const unclearUpdate = await steps.update(`${prefix}-lost`, { roomName: 'Third' })
+  // The vendor destroys a room that the ledger has never seen.
+  await steps.setFaults({ drop: 1 })
+  await steps.actAtVendor('create', `${prefix}-unseen`)
+  for (const { body } of [unclearUpdate, await steps.destroy(`${prefix}-unseen`)]) {
     await steps.waitForOutcome(body.operationId)
   }
   // The room changes owner and is then destroyed, both without a callback.
-  await steps.setFaults({ drop: 1 })
   await steps.actAtVendor('transferOwner', `${prefix}-lost`, { newOwner: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
   await steps.actAtVendor('dissolve', `${prefix}-lost`, { account: erasedAccount })
@@ -167,7 +168,7 @@ describe('the events in the feed', () => {
       correlationid: externalEvent.id,
       timesource: 'eventTime',
     })
-    expect(events.find(({ subject, data }) => subject === `${prefix}-never` && data['exists'] === false)).toMatchObject({
+    expect(events.find(({ subject, data }) => subject === `${prefix}-unseen` && data['exists'] === false)).toMatchObject({
       life: 0,
       origin: 'reconciliation',
       timesource: 'observed',

@@ -15,6 +15,9 @@ import type { EsdbTestServer } from '../test-servers.js'
 /** Passing credentials makes the client use the classic append protocol instead of the batch protocol. Without TLS, they are not sent. */
 const classicProtocolOptions = { credentials: { username: 'nobody', password: 'nothing' } }
 
+/** On a busy machine, a large append exceeds the client's default of 10 seconds. */
+const appendTimeoutMs = 120_000
+
 export type AppendProtocol = 'batch' | 'classic'
 
 export const createClientEvent = (n = 0, id: string = randomUUID()): EventData =>
@@ -53,7 +56,11 @@ export const useRawClient = (engine: EsdbTestServer) => {
     append: (stream: string, events: EventData[], expectedRevision: AppendExpectedRevision, protocol: AppendProtocol = 'batch') =>
       captureOutcome(
         getClient()
-          .appendToStream(stream, events, { expectedRevision, ...(protocol === 'classic' && classicProtocolOptions) })
+          .appendToStream(stream, events, {
+            expectedRevision,
+            deadline: appendTimeoutMs,
+            ...(protocol === 'classic' && classicProtocolOptions),
+          })
           .then(({ success, nextExpectedRevision }) => ({ success, nextExpectedRevision })),
       ),
     read: async (stream: string, options?: ReadStreamOptions): Promise<ResolvedEvent[]> => {
