@@ -57,6 +57,11 @@ export interface ProjectorOptions extends ReadModelFileOptions {
   readonly batchSize?: number
   /** The name prefixes of other streams to check for foreign events. Their events are not passed to `ReadModelWriter.writeBatch`. */
   readonly monitoredPrefixes?: readonly string[]
+  /**
+   * Projectors that share this mutex take turns while they catch up. They then read each part of the log at about the same time, so a
+   * store that shares reads between subscribers parses each event only once.
+   */
+  readonly catchUpMutex?: KeyedMutex | undefined
   /** Called after each status change. */
   readonly onStatusChange?: () => void
 }
@@ -84,7 +89,7 @@ export const openProjector = async (
   prefixes: readonly string[],
   createWriter: (db: DatabaseSync) => ReadModelWriter,
 ): Promise<Projector> => {
-  const { store, batchSize = 2_000, monitoredPrefixes = [], onStatusChange, logger } = options
+  const { store, batchSize = 2_000, monitoredPrefixes = [], catchUpMutex, onStatusChange, logger } = options
   const file = await openReadModelFile(options, schema)
   let writer = createWriter(file.db)
   let status: ProjectorStatus = {
@@ -148,8 +153,7 @@ export const openProjector = async (
       // The batch is committed, so the position must advance even if the refresh fails.
       await refreshIfDue().finally(() => updateStatus({ position: batch.at(-1)!.position, failures: 0 }))
     }
-    const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
-    for await (const batch of subscription) {
+    const applyBatch = async (batch: LogBatch): Promise<void> => {
       const { events, position, caughtUp, deleted, reconfigured, rewritten } = selectStreams(batch, isSourceStream)
       if (rewritten && !signal.aborted && buffered.length > 0) {
         await flush(buffered.length)
@@ -176,6 +180,13 @@ export const openProjector = async (
       if (buffered.length === 0) {
         await refreshIfDue()
         updateStatus({ position, caughtUp: status.caughtUp || caughtUp, failures: 0 })
+      }
+    }
+    const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
+    for await (const batch of subscription) {
+      await (catchUpMutex && !batch.caughtUp ? catchUpMutex.runExclusive('', () => applyBatch(batch)) : applyBatch(batch))
+      if (signal.aborted) {
+        return
       }
     }
     if (!signal.aborted) {

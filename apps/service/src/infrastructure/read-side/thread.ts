@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
+import { KeyedMutex } from '#async'
 import { openIndexWriter } from '#index'
 import { createLocalTaskRunner, merkleTreeStreams } from '#ledger'
 import { isRoomNotFound } from '#live-engine'
@@ -27,8 +28,11 @@ export const createProjectorFactory =
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
+    // On EventStoreDB, one projector can work while the other waits for the server.
+    const catchUpMutex = store.engine === 'sqlite' ? new KeyedMutex() : undefined
     const getOptions = (name: string) => ({
       ...getReadModelFileOptions(name, settings, store.raw, logger),
+      catchUpMutex,
       onStatusChange: () => onChange(name),
     })
     const indexOptions = { ...getOptions('directory'), isRoomNotFound, monitoredPrefixes: nonRoomStreams }
