@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packJson, packTime } from '#index/derived'
 import {
   buildRoomTimeline,
   getInitialLifecycle,
@@ -9,12 +10,12 @@ import {
   type RoomEvent,
   type RoomState,
 } from '#room'
-import type { ActivityItem } from './activity.js'
+import type { ActivityItem, StoredAction } from './activity.js'
 import type { RoomChange, TableWriter } from './room-change.js'
 
 /** Maintains the `actions` and `people` tables. Call it after the room's operations are written. */
 export const createActivityWriter = (db: DatabaseSync): TableWriter => {
-  const insertAction = db.prepare('INSERT OR IGNORE INTO actions VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const insertAction = db.prepare('INSERT OR IGNORE INTO actions VALUES (?, ?, ?, ?, ?, ?)')
   const deleteActions = db.prepare('DELETE FROM actions WHERE room_id = ? AND revision = ?')
   const insertPerson = db.prepare('INSERT OR IGNORE INTO people VALUES (?)')
   const selectOwnRequest = db.prepare('SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, on_behalf_of)')
@@ -23,7 +24,8 @@ export const createActivityWriter = (db: DatabaseSync): TableWriter => {
     const { roomId } = change
     const people = new Set<string>()
     const write = (event: RoomEvent, at: string, person: string, role: ActivityItem['role'], operationId?: string): void => {
-      insertAction.run(roomId, event.revision, person, at, role, event.type, event.id, operationId ?? null, Number(isImported(event)))
+      const action = [event.type, event.id, role, Number(isImported(event))] as StoredAction
+      insertAction.run(roomId, event.revision, person, packTime(at), operationId ?? null, packJson(action))
       people.add(person)
     }
 

@@ -1,5 +1,6 @@
-import type { Fact, OperationStatus, Request, Requester } from '#room'
-import { periodConditions, type PagedQuery, type PageRequest } from './paging.js'
+import { packTime, unpackColumn } from '#index/derived'
+import type { Fact, Operation, OperationStatus, Request, Requester } from '#room'
+import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from './paging.js'
 
 export interface ActivityFilter {
   /** A vendor account, a credential ID, or an `On-Behalf-Of` value. */
@@ -32,29 +33,40 @@ export interface ActivityItem {
   readonly imported?: true
 }
 
-const selectFromOperation = (expression: string): string =>
-  `(SELECT ${expression} FROM operations WHERE operations.operation_id = actions.operation_id)`
+/** The `view` column of the `actions` table. */
+export type StoredAction = readonly [type: ActivityItem['type'], eventId: string, role: ActivityItem['role'], isImported: number]
 
-const reportedNewOwner = `(
-  SELECT to_account FROM owner_changes
-  WHERE room_id = actions.room_id AND at = actions.at AND from_account IS NOT NULL AND view ->> 'revision' = actions.revision
-)`
+/** The operation is read with the page, because its status changes after the request. */
+const view = `view, operation_id,
+  (SELECT view FROM operations WHERE operations.operation_id = actions.operation_id) AS operation,
+  (SELECT to_account FROM owner_changes
+   WHERE room_id = actions.room_id AND at = actions.at AND +from_account IS NOT NULL AND revision = actions.revision) AS reported_owner`
 
-/** The status is read with the page, because it changes after the request. `json_patch` drops the fields that are null. */
-const view = `json_patch('{}', json_object(
-  'at', at, 'roomId', room_id, 'type', type, 'eventId', event_id, 'role', role, 'operationId', operation_id,
-  'status', ${selectFromOperation('status')},
-  'reason', json(${selectFromOperation("view -> 'reason'")}),
-  'requestedBy', json(${selectFromOperation("view -> 'requestedBy'")}),
-  'newOwner', iif(type = 'OwnerChanged', ${reportedNewOwner}, ${selectFromOperation("view ->> '$.parameters.newOwner'")}),
-  'imported', json(iif(is_imported, 'true', NULL))
-)) AS view`
+export const toActivityItem = (row: Row): ActivityItem => {
+  const [type, eventId, role, isImported] = parseViewColumn<StoredAction>(row)
+  const operation = JSON.parse(String(row['operation'])) as Operation | null
+  const newOwner = type === 'OwnerChanged' ? row['reported_owner'] : (operation?.parameters as { newOwner?: unknown } | undefined)?.newOwner
+  return {
+    at: unpackColumn(row['at']),
+    roomId: String(row['room_id']),
+    type,
+    eventId,
+    role,
+    ...(row['operation_id'] !== null && { operationId: String(row['operation_id']) }),
+    ...(operation && { status: operation.status }),
+    ...(typeof operation?.reason === 'string' && { reason: operation.reason }),
+    ...(operation && { requestedBy: operation.requestedBy }),
+    ...(typeof newOwner === 'string' && { newOwner }),
+    ...(isImported === 1 && { imported: true }),
+  }
+}
 
 /** Builds the query for a page of one person's actions, newest first. */
 export const buildActivityQuery = ({ person, ...period }: ActivityFilter & Pick<PageRequest, 'cursor'>): PagedQuery => ({
   table: 'actions',
   where: [['person = ?', person], ...periodConditions(period, true)],
   order: ['at', 'room_id', 'revision'],
+  packers: { at: packTime },
   descending: true,
   view,
 })

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packId, packJson, packTime, unpackColumn } from '#index/derived'
 import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
 import type { RoomChange, TableWriter } from './room-change.js'
 
@@ -6,15 +7,24 @@ const options = { lateMs: defaultLateCallbackMs }
 
 /** Maintains the `anomalies` table. */
 export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
-  const selectByRoom = db.prepare('SELECT event_id AS eventId, kind, view FROM anomalies WHERE room_id = ?')
+  const selectByRoom = db.prepare('SELECT event_id, kind, view FROM anomalies WHERE room_id = ?')
   const deleteAnomaly = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
   const insertAnomaly = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
-  const write = (anomaly: Anomaly, view = JSON.stringify(anomaly)): void => {
+  const write = (anomaly: Anomaly, view: Uint8Array = packJson(anomaly)): void => {
     const { roomId, eventIds, kind, knownAt, occurredAt, reviews } = anomaly
-    const eventId = eventIds.at(-1)!
+    const eventId = packId(eventIds.at(-1)!)
     // `INSERT OR REPLACE` would not fire the delete trigger that maintains `anomaly_counts`.
     deleteAnomaly.run(roomId, eventId, kind)
-    insertAnomaly.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), Number('routine' in anomaly), view)
+    insertAnomaly.run(
+      roomId,
+      eventId,
+      kind,
+      packTime(knownAt),
+      packTime(occurredAt),
+      Number(reviews !== undefined),
+      Number('routine' in anomaly),
+      view,
+    )
   }
   const findExistingRows = ({ roomId, state, previous }: RoomChange): readonly Row[] => {
     if (!previous) {
@@ -24,7 +34,7 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     if (state.snapshot) {
       return findRoomAnomalies(roomId, previous, options).map(toRow)
     }
-    return selectByRoom.all(roomId) as unknown as Row[]
+    return selectByRoom.all(roomId).map(({ event_id, kind, view }) => ({ eventId: unpackColumn(event_id), kind, view }) as Row)
   }
   return (change) => {
     const { roomId, state, previous } = change
@@ -35,17 +45,18 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     const staleRows = new Map(findExistingRows(change).map((row) => [keyOf(row), row]))
     for (const anomaly of findRoomAnomalies(roomId, state, options)) {
       const row = toRow(anomaly)
-      if (staleRows.get(keyOf(row))?.view !== row.view) {
+      const existing = staleRows.get(keyOf(row))
+      if (!existing || Buffer.compare(existing.view, row.view) !== 0) {
         write(anomaly, row.view)
       }
       staleRows.delete(keyOf(row))
     }
     for (const { eventId, kind } of staleRows.values()) {
-      deleteAnomaly.run(roomId, eventId, kind)
+      deleteAnomaly.run(roomId, packId(eventId), kind)
     }
   }
 }
 
-type Row = Readonly<Record<'eventId' | 'kind' | 'view', string>>
-const toRow = (anomaly: Anomaly): Row => ({ eventId: anomaly.eventIds.at(-1)!, kind: anomaly.kind, view: JSON.stringify(anomaly) })
+type Row = { readonly eventId: string; readonly kind: string; readonly view: Uint8Array }
+const toRow = (anomaly: Anomaly): Row => ({ eventId: anomaly.eventIds.at(-1)!, kind: anomaly.kind, view: packJson(anomaly) })
 const keyOf = ({ eventId, kind }: Row): string => `${eventId} ${kind}`

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packId, packTime } from '#index/derived'
 import type { Anomaly, AnomalyKind } from '#room'
 import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest, type PageResult } from './paging.js'
 
@@ -27,12 +28,14 @@ export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since, unt
   // The value is written into the SQL text. With a bound parameter, SQLite would not use the partial index of reviewed anomalies.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
   ...(routine === undefined ? [] : [[`is_routine = ${Number(routine)}`] as const]),
-  ...optionalCondition(since, 'known_at >= ?'),
-  ...optionalCondition(until, 'known_at < ?'),
+  ...optionalCondition(packTime(since), 'known_at >= ?'),
+  ...optionalCondition(packTime(until), 'known_at < ?'),
 ]
 
+const packers = { known_at: packTime, occurred_at: packTime, event_id: packId }
+
 /** The sort order of the anomaly list: newest first. */
-export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], descending: true } as const
+export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], packers, descending: true } as const
 
 /**
  * Builds the SQL that counts anomalies by kind. There can be a million anomalies, so the query uses precomputed counts unless it filters
@@ -58,5 +61,11 @@ export const createAnomalyReader = (db: DatabaseSync) => ({
   },
   /** Lists one room's anomalies in primary key order. The cost of a page does not depend on how many anomalies the room has. */
   scanRoomAnomalies: (roomId: string, page: PageRequest): PageResult<Anomaly> =>
-    readPage<Anomaly>(db, page, { table: 'anomalies', where: [['room_id = ?', roomId]], order: ['event_id', 'kind'], descending: false }),
+    readPage<Anomaly>(db, page, {
+      table: 'anomalies',
+      where: [['room_id = ?', roomId]],
+      order: ['event_id', 'kind'],
+      packers,
+      descending: false,
+    }),
 })

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { unpackJson } from '#index/derived'
 import type { KnownOwnerPeriod } from '#room'
 import { BroadcastCalendar } from './broadcast-calendar.js'
 import type { AnyOf } from './paging.js'
@@ -81,18 +82,18 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     }
     Object.assign(columns, larger)
   }
-  const storePeriods = (target: Map<number, readonly AccountPeriod[]>, broadcast: number, json: unknown): void => {
-    if (typeof json !== 'string') {
+  const storePeriods = (target: Map<number, readonly AccountPeriod[]>, broadcast: number, packed: unknown): void => {
+    if (!(packed instanceof Uint8Array)) {
       target.delete(broadcast)
       return
     }
-    const periods = JSON.parse(json) as readonly KnownOwnerPeriod[]
+    const periods = unpackJson<readonly KnownOwnerPeriod[]>(packed)
     target.set(
       broadcast,
       periods.map(({ account, from, to }) => ({ account: intern(account), from, to: to ?? NaN })),
     )
   }
-  const applyRow = ([change, id, ownersJson, onAirJson, ...values]: readonly unknown[]): void => {
+  const applyRow = ([change, id, packedOwners, packedOnAir, ...values]: readonly unknown[]): void => {
     const broadcast = Number(id)
     while (broadcast >= columns.life.length) {
       grow()
@@ -112,10 +113,10 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     if (previousLife !== 0 && (columns.life[broadcast] !== previousLife || columns.room[broadcast] !== previousRoom)) {
       renumberings += 1
     }
-    columns.isShared[broadcast] = Number(ownersJson !== null)
-    columns.hasOnAir[broadcast] = Number(onAirJson !== null)
-    storePeriods(owners, broadcast, ownersJson)
-    storePeriods(onAir, broadcast, onAirJson)
+    columns.isShared[broadcast] = Number(packedOwners !== null)
+    columns.hasOnAir[broadcast] = Number(packedOnAir !== null)
+    storePeriods(owners, broadcast, packedOwners)
+    storePeriods(onAir, broadcast, packedOnAir)
     lastChange = Number(change)
     size = Math.max(size, broadcast + 1)
   }

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packJson } from '#index/derived'
 import {
   buildBroadcasts,
   replayOnAirEvents,
@@ -23,8 +24,9 @@ import type { RoomChange } from './room-change.js'
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   // A new broadcast reuses the number of a deleted one. Otherwise, the reader's arrays would grow whenever retention rewrites a room.
   const upsertView = db.prepare(
-    `INSERT INTO broadcasts VALUES ((SELECT min(broadcast) FROM broadcast_figures WHERE life = 0), ?, ?, ?, ?)
-     ON CONFLICT (room_id, life) DO UPDATE SET end_ms = excluded.end_ms, view = excluded.view WHERE view != excluded.view`,
+    `INSERT INTO broadcasts VALUES ((SELECT min(broadcast) FROM broadcast_figures WHERE life = 0), ?, ?, ?, ?, ?)
+     ON CONFLICT (room_id, life) DO UPDATE SET end_ms = excluded.end_ms, room_name_json = excluded.room_name_json, view = excluded.view
+     WHERE view != excluded.view`,
   )
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures
@@ -71,7 +73,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     const broadcast = addOnAirPeriods(stored)
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
     const latestEnd = parseTime(endedAt ?? endedWithin?.by)
-    if (upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast)).changes === 0) {
+    if (upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast.roomName), packJson(broadcast)).changes === 0) {
       return
     }
     const from = Date.parse(startedAt ?? startedWithin!.by)
@@ -80,8 +82,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     const hasSingleOwner = periods.length === 1 && periods[0]!.from === from && periods[0]!.to === to
     // The keys must be in column order. The values are bound by position, because binding by name takes four times as long.
     const figures = {
-      owners: hasSingleOwner ? null : JSON.stringify(periods),
-      onAir: broadcast.onAirPeriods ? JSON.stringify(broadcast.onAirPeriods.map(getKnownOnAirInterval)) : null,
+      owners: hasSingleOwner ? null : packJson(periods),
+      onAir: broadcast.onAirPeriods ? packJson(broadcast.onAirPeriods.map(getKnownOnAirInterval)) : null,
       roomId,
       life,
       from,

@@ -1,3 +1,4 @@
+import { packTime } from '#index/derived'
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
 import { anyOfCondition, optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
@@ -23,6 +24,7 @@ export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: Room
     oneOf: (status ? [status] : ['active', 'destroyed']).map((value) => ['status = ?', value]),
     where: roomConditions(filter),
     order: sortField === 'roomId' ? [sortColumns.roomId] : [sortColumns[sortField], sortColumns.roomId],
+    packers: { updated_at: packTime, created_at: packTime },
     descending: sort.startsWith('-'),
     // A subquery is used because a separate statement for each room would acquire and release SQLite's locks every time.
     view: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
@@ -37,7 +39,7 @@ const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
     ...optionalCondition(category === undefined ? undefined : `,${category},`, 'instr(categories, ?)'),
     ...optionalCondition(activityStatus, 'activity_status = ?'),
     ...optionalCondition(isPublicVisible === undefined ? undefined : Number(isPublicVisible), 'is_public_visible = ?'),
-    ...optionalCondition(updatedSince, 'updated_at >= ?'),
+    ...optionalCondition(packTime(updatedSince), 'updated_at >= ?'),
     ...optionalCondition(recordedSince, 'room_id IN (SELECT room_id FROM room_views WHERE recorded_at >= ?)'),
     ...(q === undefined ? [] : [textSearchCondition(q)]),
   ]

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packId, packJson, packTime } from '#index/derived'
 import { getOnAirRetryKey, getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
 import type { RecordedEvent } from '#store'
 import type { IndexedOnAirEvent } from './on-air-history.js'
@@ -22,6 +23,7 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAir
 export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?, ?)')
   const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams VALUES (?, ?, ?)')
+  const selectHead = db.prepare('SELECT 1 FROM on_air_streams WHERE room_id = ?')
   const deleteHead = db.prepare('DELETE FROM on_air_streams WHERE room_id = ?')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
@@ -37,8 +39,7 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
       mayHaveEvents = true
       // The retry key of any other event is its time, which the primary key covers.
       const retryKey = event.metadata.timeSource === 'received' ? getOnAirRetryKey(event, event.metadata) : null
-      insertEvent.run(roomId, event.metadata.occurredAt, event.id, JSON.stringify(event), retryKey)
-      saveHead.run(roomId, recorded.revision, String(recorded.position))
+      insertEvent.run(roomId, packTime(event.metadata.occurredAt), packId(event.id), packJson(event), retryKey)
       for (const { account } of event.type === 'SeatsChanged' ? event.data.seats : []) {
         if (account !== null) {
           insertSeatHolder.run(roomId, account)
@@ -46,12 +47,15 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
       }
       return event
     },
+    /** Records the last event of the stream that was inserted. */
+    saveHead: (roomId: string, { revision, position }: RecordedEvent): void => void saveHead.run(roomId, revision, String(position)),
+    hasRoom: (roomId: string): boolean => selectHead.get(roomId) !== undefined,
     readLife: (roomId: string, life: RoomLifeBounds): readonly OnAirEvent[] => {
       if (!mayHaveEvents) {
         return []
       }
       const { from = '', to = endOfTime } = getTimeRangeOfLife(life)
-      return selectEvents.all(roomId, from, to).map(parseViewColumn<OnAirEvent>)
+      return selectEvents.all(roomId, packTime(from), packTime(to)).map(parseViewColumn<OnAirEvent>)
     },
     remove: (roomId: string): void => {
       deleteEvents.run(roomId)

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packTime } from '#index/derived'
 import type { OnAirEvent, RoomEventMetadata } from '#room'
 import { parseViewColumn } from './paging.js'
 
@@ -17,7 +18,7 @@ export const createOnAirHistoryReader = (db: DatabaseSync) => {
   const selectSeatHolders = db.prepare(`SELECT account FROM participants WHERE room_id = ? AND role = 'seat'`)
   const selectSince = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ?')
   const selectByRetryKey = db.prepare(`
-    SELECT view FROM on_air_events WHERE room_id = :roomId AND occurred_at = :key UNION ALL
+    SELECT view FROM on_air_events WHERE room_id = :roomId AND occurred_at = :time UNION ALL
     SELECT view FROM on_air_events INDEXED BY on_air_events_by_retry_key WHERE room_id = :roomId AND retry_key = :key`)
   const getHead = (roomId: string) => {
     const row = selectHead.get(roomId)
@@ -33,7 +34,9 @@ export const createOnAirHistoryReader = (db: DatabaseSync) => {
         return undefined
       }
       const rows =
-        'since' in query ? selectSince.all(roomId, query.since) : query.retryKeys.flatMap((key) => selectByRetryKey.all({ roomId, key }))
+        'since' in query
+          ? selectSince.all(roomId, packTime(query.since))
+          : query.retryKeys.flatMap((key) => selectByRetryKey.all({ roomId, key, time: packTime(key) }))
       return rows.map(parseViewColumn<IndexedOnAirEvent>)
     },
   }

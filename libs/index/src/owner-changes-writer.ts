@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packJson, packTime } from '#index/derived'
 import { selectOwnerChanges, type Operation, type OwnerChange, type OwnerTrailItem } from '#room'
 import { parseViewColumn } from './paging.js'
 import type { RoomChange } from './room-change.js'
@@ -12,17 +13,26 @@ interface TrailChange {
 /** Maintains the `owner_changes` table. Call it after the room's operations are written, because it reads the requester from them. */
 export const createOwnerChangesWriter = (db: DatabaseSync) => {
   const selectOperation = db.prepare('SELECT view FROM operations WHERE operation_id = ? AND room_id = ?')
-  const upsertRow = db.prepare('INSERT OR REPLACE INTO owner_changes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const upsertRow = db.prepare('INSERT OR REPLACE INTO owner_changes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  // Usually, only the end of the owner's period changes. Unlike the upsert, this statement leaves the table's indexes alone.
+  const updateView = db.prepare(
+    `UPDATE owner_changes SET view = ? WHERE room_id = ? AND at = ? AND sequence = ?
+     AND (life, revision, +from_account, +to_account, +actor, +requested_by, +on_behalf_of) IS (?, ?, ?, ?, ?, ?, ?)`,
+  )
   const deleteRow = db.prepare('DELETE FROM owner_changes WHERE room_id = ? AND at = ? AND sequence = ?')
   const selectLastSequence = db.prepare('SELECT max(sequence) AS sequence FROM owner_changes WHERE room_id = ? AND at = ?')
 
-  const write = (roomId: string, change: OwnerChange, sequence: number): void => {
-    const { at, life, from, to, actor, operationId } = change
+  const write = (roomId: string, change: OwnerChange, sequence: number, hasRow = true): void => {
+    const { at, life, revision, from, to, actor, operationId } = change
     const row = operationId === undefined ? undefined : selectOperation.get(operationId, roomId)
     const operation = row && parseViewColumn<Operation>(row)
     const requestedBy = operation?.requestedBy
-    const view = JSON.stringify({ roomId, roomName: null, ...change, requestedBy, reason: operation?.reason ?? undefined })
-    upsertRow.run(roomId, at, sequence, life, from, to, actor.id, requestedBy?.id ?? null, requestedBy?.onBehalfOf ?? null, view)
+    const view = packJson({ roomId, roomName: null, ...change, requestedBy, reason: operation?.reason ?? undefined })
+    const people = [from, to, actor.id, requestedBy?.id ?? null, requestedBy?.onBehalfOf ?? null]
+    const columns = [roomId, packTime(at), sequence, life, revision, ...people]
+    if (!hasRow || updateView.run(view, ...columns).changes === 0) {
+      upsertRow.run(...columns, view)
+    }
   }
 
   return ({ roomId, state }: RoomChange, trail: TrailChange): void => {
@@ -30,17 +40,17 @@ export const createOwnerChangesWriter = (db: DatabaseSync) => {
     const before = splitAtSnapshot(trail.before, compactedUntil)
     const after = splitAtSnapshot(trail.after, compactedUntil)
     if (after.lastCompacted && !isSameChange(before.lastCompacted, after.lastCompacted)) {
-      write(roomId, after.lastCompacted, Number(selectLastSequence.get(roomId, after.lastCompacted.at)?.['sequence']))
+      write(roomId, after.lastCompacted, Number(selectLastSequence.get(roomId, packTime(after.lastCompacted.at))?.['sequence']))
     }
     for (const [at, changes] of before.recentByTime) {
       for (let sequence = after.recentByTime.get(at)?.length ?? 0; sequence < changes.length; sequence += 1) {
-        deleteRow.run(roomId, at, sequence)
+        deleteRow.run(roomId, packTime(at), sequence)
       }
     }
     for (const [at, changes] of after.recentByTime) {
       for (const [sequence, change] of changes.entries()) {
         if (!isSameChange(before.recentByTime.get(at)?.[sequence], change)) {
-          write(roomId, change, sequence)
+          write(roomId, change, sequence, before.recentByTime.has(at))
         }
       }
     }
@@ -59,11 +69,14 @@ const splitAtSnapshot = (trail: readonly OwnerTrailItem[], compactedUntil: strin
 
 /** Compares the event, and the fields that depend on other events. */
 const isSameChange = (a: OwnerChange | undefined, b: OwnerChange): boolean =>
-  a?.revision === b.revision &&
+  a?.revision === b.revision && a.from === b.from && a.late === b.late && isSameOwnership(a, b)
+
+/** Compares two versions of the ownership period that one event started. */
+export const isSameOwnership = (a: OwnerTrailItem, b: OwnerTrailItem): boolean =>
   a.life === b.life &&
   a.link === b.link &&
-  a.from === b.from &&
-  a.late === b.late &&
+  a.timeSource === b.timeSource &&
+  a.sinceWithin?.by === b.sinceWithin?.by &&
   a.until === b.until &&
   a.sinceWithin?.after === b.sinceWithin?.after &&
   a.untilWithin?.after === b.untilWithin?.after &&

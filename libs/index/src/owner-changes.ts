@@ -1,5 +1,14 @@
+import { packTime } from '#index/derived'
 import type { OwnerChange } from '#room'
-import { optionalCondition, periodConditions, type PagedQuery, type PageRequest, type SqlCondition } from './paging.js'
+import {
+  optionalCondition,
+  parseViewColumn,
+  periodConditions,
+  type PagedQuery,
+  type PageRequest,
+  type Row,
+  type SqlCondition,
+} from './paging.js'
 
 export interface OwnerChangeFilter {
   /** Matches changes with `from` ≤ `at` < `to` (RFC 3339, UTC, with milliseconds). */
@@ -22,29 +31,36 @@ export interface IndexedOwnerChange extends OwnerChange {
   readonly lastKnownOwner?: string
 }
 
-const roomName = `(SELECT view -> 'roomName' FROM broadcasts WHERE room_id = owner_changes.room_id AND life = owner_changes.life)`
+const roomName = `(SELECT room_name_json FROM broadcasts WHERE room_id = owner_changes.room_id AND life = owner_changes.life)`
 
 /** The new owner in the previous change of the same broadcast, or else the broadcast's first owner. */
 const lastKnownOwner = `coalesce(
   (SELECT iif(life = owner_changes.life, to_account, NULL) FROM owner_changes AS earlier
    WHERE room_id = owner_changes.room_id AND (at, sequence) < (owner_changes.at, owner_changes.sequence)
    ORDER BY at DESC, sequence DESC LIMIT 1),
-  (SELECT account FROM broadcasts CROSS JOIN ownerships USING (room_id)
-   WHERE room_id = owner_changes.room_id AND life = owner_changes.life
-     AND (since = '' OR since BETWEEN coalesce(broadcasts.view ->> 'startedAt', '') AND owner_changes.at)
-     AND ownerships.view ->> 'life' = life AND ownerships.view ->> 'link' = 'first')
+  (SELECT account FROM ownerships WHERE room_id = owner_changes.room_id AND life = owner_changes.life AND is_first = 1)
 )`
 
-/** These fields are read with the page, so that a new room name or a late fact does not rewrite other rows. `json_patch` drops a null. */
-const view = `json_patch(
-  json_set(view, '$.roomName', json(${roomName})),
-  json_object('lastKnownOwner', iif(from_account IS NULL, ${lastKnownOwner}, NULL))
-) AS view`
+/** These fields are read with the page, so that a new room name or a late fact does not rewrite other rows. */
+export const ownerChangeView = `view, ${roomName} AS room_name_json, iif(from_account IS NULL, ${lastKnownOwner}, NULL) AS last_known_owner`
+
+export const toOwnerChange = (row: Row): IndexedOwnerChange =>
+  Object.assign(
+    parseViewColumn<IndexedOwnerChange>(row),
+    { roomName: JSON.parse(String(row['room_name_json'])) as string | null },
+    row['last_known_owner'] === null ? undefined : { lastKnownOwner: String(row['last_known_owner']) },
+  )
 
 /** Builds the query for a page of owner changes. Each filter has an index in the order of the list. */
 export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequest, 'cursor'>): PagedQuery => {
   const { roomId, account, by, order } = filter
-  const query = { table: 'owner_changes', order: ['at', 'room_id', 'sequence'], descending: order !== 'asc', view }
+  const query = {
+    table: 'owner_changes',
+    order: ['at', 'room_id', 'sequence'],
+    packers: { at: packTime },
+    descending: order !== 'asc',
+    view: ownerChangeView,
+  }
   const inRange = periodConditions(filter, query.descending)
   const hasAccount = optionalCondition(account, `? IN (coalesce(from_account, ${lastKnownOwner}), to_account)`)
   // The actor of an unreported change only discovered it.

@@ -1,6 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packId, packJson, packTime } from '#index/derived'
 import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, type OwnerTrailItem, type RecordedFact, type RoomState } from '#room'
-import { createOwnerChangesWriter } from './owner-changes-writer.js'
+import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
 import type { TableWriter } from './room-change.js'
 
 /**
@@ -22,7 +23,12 @@ interface NamedOwner {
  */
 export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
-  const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
+  const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?, ?, ?)')
+  // Unlike the upsert, this statement leaves the table's index alone.
+  const updateOwnership = db.prepare(
+    'UPDATE ownerships SET view = ? WHERE (account, since, room_id, event_id, +life, +is_first) = (?, ?, ?, ?, ?, ?)',
+  )
+  const insertParticipant = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'owner')`)
   const replaceNamedOwner = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
   // Extend the stored time range instead of replacing it. A compacted state lacks the room's older events, and the same account may have
   // owned the room back then too. The newest ownership period always has the latest end.
@@ -32,6 +38,14 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
   const writeOwnerChanges = createOwnerChangesWriter(db)
+  const writeOwnership = (roomId: string, item: OwnerTrailItem, hasRow: boolean): void => {
+    const { account, ...ownership } = toAccountOwnership(roomId, item)
+    const columns = [account, packTime(item.since ?? ''), roomId, packId(item.eventId), item.life, Number(item.link === 'first')]
+    const view = packJson(ownership)
+    if (!hasRow || updateOwnership.run(view, ...columns).changes === 0) {
+      upsertOwnership.run(...columns, view)
+    }
+  }
   return (change) => {
     const { roomId, state, previous } = change
     if (previous && !mayChangeOwnerships(previous, state)) {
@@ -39,30 +53,34 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
     }
     const trail = { before: previous ? getOwnerTrailItems(previous) : [], after: getOwnerTrailItems(state) }
     writeOwnerChanges(change, trail)
-    const before = previous && toRows(roomId, previous, trail.before)
-    const { ownerships, named: namedOwners } = toRows(roomId, state, trail.after)
-    for (const [key, { account, since, eventId }] of before?.ownerships ?? []) {
+    const before = previous && toRows(previous, trail.before)
+    const { ownerships, named: namedOwners } = toRows(state, trail.after)
+    for (const [key, { to: account, since, eventId }] of before?.ownerships ?? []) {
       if (!ownerships.has(key)) {
-        deleteOwnership.run(account, since, roomId, eventId)
+        deleteOwnership.run(account, packTime(since ?? ''), roomId, packId(eventId))
       }
     }
-    for (const [key, { account, since, eventId, view }] of ownerships) {
-      if (before?.ownerships.get(key)?.view !== view) {
-        upsertOwnership.run(account, since, roomId, eventId, view)
+    for (const [key, item] of ownerships) {
+      const existing = before?.ownerships.get(key)
+      if (!existing || !isSameOwnership(existing, item)) {
+        writeOwnership(roomId, item, existing !== undefined)
       }
     }
     // Rows in `named_owners` are never deleted here, because the events that mention those accounts stay in the stream.
     for (const [account, { knownAt, since, until }] of namedOwners) {
       const row = before?.named.get(account)
       if (row?.knownAt !== knownAt || row.since !== since || row.until !== until) {
-        ;(state.snapshot ? extendNamedOwner : replaceNamedOwner).run(account, roomId, knownAt, since, until)
+        ;(state.snapshot ? extendNamedOwner : replaceNamedOwner).run(account, roomId, packTime(knownAt), packTime(since), packTime(until))
+      }
+      if (!row) {
+        insertParticipant.run(roomId, account)
       }
     }
   }
 }
 
-const toRows = (roomId: string, state: RoomState, trail: readonly OwnerTrailItem[]) => {
-  const ownerships = new Map<string, Readonly<Record<'account' | 'since' | 'eventId' | 'view', string>>>()
+const toRows = (state: RoomState, trail: readonly OwnerTrailItem[]) => {
+  const ownerships = new Map<string, OwnerTrailItem>()
   const namedOwners = new Map<string, NamedOwner>()
   for (const fact of state.facts) {
     const { from, to } = getReportedOwners(fact)
@@ -74,9 +92,9 @@ const toRows = (roomId: string, state: RoomState, trail: readonly OwnerTrailItem
       }
     }
   }
-  for (const { account, ...ownership } of trail.map((item) => toAccountOwnership(roomId, item))) {
-    const { eventId, since, sinceWithin, until, untilWithin } = ownership
-    ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
+  for (const item of trail) {
+    const { to: account, eventId, since, sinceWithin, until, untilWithin } = item
+    ownerships.set(`${since} ${eventId} ${account}`, item)
     const owner = namedOwners.get(account)!
     const [earliestStart, latestEnd] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
     if (owner.since === null || latestEnd === null || (owner.until !== null && owner.until < latestEnd)) {

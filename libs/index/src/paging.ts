@@ -1,4 +1,5 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
+import { packTime, unpackColumn, unpackJson } from '#index/derived'
 import { decodeListCursor, encodeListCursor } from '#store'
 
 export interface PageRequest {
@@ -48,7 +49,7 @@ export const periodConditions = (
 ): readonly SqlCondition[] => {
   const startColumn = cursor === undefined ? 'at' : '+at'
   const [fromColumn, toColumn] = descending ? ['at', startColumn] : [startColumn, 'at']
-  return [...optionalCondition(from, `${fromColumn} >= ?`), ...optionalCondition(to, `${toColumn} < ?`)]
+  return [...optionalCondition(packTime(from), `${fromColumn} >= ?`), ...optionalCondition(packTime(to), `${toColumn} < ?`)]
 }
 
 export interface PagedQuery {
@@ -61,18 +62,28 @@ export interface PagedQuery {
   /** The columns to sort by. Together, they must be unique among the rows that match `where`. */
   readonly order: readonly string[]
   readonly descending: boolean
-  /** The SQL expression that selects the item's JSON. */
+  /** The packed columns of `order`, each with the function that packs it. A cursor contains the unpacked values. */
+  readonly packers?: Readonly<Record<string, (value: string) => SQLInputValue>>
+  /** The SELECT list for the columns that an item is built from, in addition to those of `order`. */
   readonly view?: string
 }
 
-/** Parses the JSON in a row's `view` column. */
-export const parseViewColumn = <Item>({ view }: Record<string, SQLOutputValue>): Item => JSON.parse(String(view)) as Item
+export type Row = Readonly<Record<string, SQLOutputValue>>
+
+/** Parses a row's `view` column, which is either JSON text or packed JSON. */
+export const parseViewColumn = <Item>({ view }: Row): Item =>
+  typeof view === 'string' ? (JSON.parse(view) as Item) : unpackJson<Item>(view as Uint8Array)
 
 /**
  * Reads a page with keyset pagination, so concurrent inserts and deletes never cause other rows to be repeated or skipped. A row whose
  * sort key changes, such as an updated room in a list sorted by `updatedAt`, appears at its new position.
  */
-export const readPage = <Item>(db: DatabaseSync, { limit, cursor, count }: PageRequest, query: PagedQuery): PageResult<Item> => {
+export const readPage = <Item>(
+  db: DatabaseSync,
+  { limit, cursor, count }: PageRequest,
+  query: PagedQuery,
+  toItem: (row: Row) => Item = parseViewColumn,
+): PageResult<Item> => {
   const { table, order, descending } = query
   const listName = `${table}:${descending ? '-' : ''}${order.join()}`
   const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, order.length)
@@ -84,8 +95,9 @@ export const readPage = <Item>(db: DatabaseSync, { limit, cursor, count }: PageR
   const rowsWithExtra = db.prepare(sql).all(...values, limit + 1)
   const rows = rowsWithExtra.slice(0, limit)
   const last = rows.at(-1)
-  const key = last && rowsWithExtra.length > limit && order.map((column) => last[column])
-  const page = { items: rows.map(parseViewColumn<Item>), nextCursor: key ? encodePageCursor(listName, key) : null }
+  const key =
+    last && rowsWithExtra.length > limit && order.map((column) => (query.packers?.[column] ? unpackColumn(last[column]) : last[column]))
+  const page = { items: rows.map(toItem), nextCursor: key ? encodePageCursor(listName, key) : null }
   return count ? { ...page, total: countMatches(db, query) } : page
 }
 
@@ -110,9 +122,10 @@ const buildSelects = (
 
 /** Builds the SQL for a page. The returned values bind every placeholder except the last one, which is the limit. */
 export const buildPageSql = (query: PagedQuery, after: readonly string[] = []) => {
-  const { order, descending, view } = query
+  const { order, descending, packers, view } = query
+  const key = after.map((value, index) => packers?.[order[index]!]?.(value) ?? value)
   const afterCursor: SqlCondition[] =
-    after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
+    after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...key]]
   const { sql, values } = buildSelects(query, view === undefined ? order : [...order, view], afterCursor)
   return { sql: `${sql} ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`, values }
 }

@@ -1,13 +1,14 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
+import { packId, packTime } from '#index/derived'
 import type { Operation, Ownership, PointInTimeFilter } from '#room'
 import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary, UnreportedChange } from './query-types.js'
-import { buildActivityQuery, type ActivityFilter, type ActivityItem } from './activity.js'
+import { buildActivityQuery, toActivityItem, type ActivityFilter } from './activity.js'
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
 import { createOnAirHistoryReader } from './on-air-history.js'
 import { createOnAirReader } from './on-air-reader.js'
-import { buildOwnerChangesQuery, type IndexedOwnerChange, type OwnerChangeFilter } from './owner-changes.js'
+import { buildOwnerChangesQuery, toOwnerChange, type OwnerChangeFilter } from './owner-changes.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
 import { createParticipantReader } from './participants.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
@@ -113,8 +114,8 @@ export const createIndexQueries = (db: DatabaseSync) => {
     /** Returns a random active room, or undefined if there is none. */
     randomActiveRoom: (): string | undefined =>
       toRoomIds(selectActiveAtOffset.all(Math.floor(Math.random() * Number(countAllActive.get()?.['n']))))[0],
-    listOwnerChanges: (query: OwnerChangeFilter & PageRequest) => readPage<IndexedOwnerChange>(db, query, buildOwnerChangesQuery(query)),
-    listActivity: (query: ActivityFilter & PageRequest) => readPage<ActivityItem>(db, query, buildActivityQuery(query)),
+    listOwnerChanges: (query: OwnerChangeFilter & PageRequest) => readPage(db, query, buildOwnerChangesQuery(query), toOwnerChange),
+    listActivity: (query: ActivityFilter & PageRequest) => readPage(db, query, buildActivityQuery(query), toActivityItem),
     /** Lists the periods in which an account owned a room, newest first. Periods with an unknown start time come last. */
     ownerships: (account: string, page: PageRequest) =>
       readPage<Ownership>(db, page, { table: 'ownerships', where: [['account = ?', account]], ...ownershipOrder }),
@@ -127,11 +128,17 @@ export const createIndexQueries = (db: DatabaseSync) => {
       { at, knownAt, from, limit }: PointInTimeFilter & { readonly from: string; readonly limit: number },
     ) =>
       toRoomIds(
-        selectPossiblyOwned.all({ account, from, limit, at: knownAt === undefined ? (at ?? null) : null, knownAt: knownAt ?? null }),
+        selectPossiblyOwned.all({
+          account,
+          from,
+          limit,
+          at: knownAt === undefined ? packTime(at ?? null) : null,
+          knownAt: packTime(knownAt ?? null),
+        }),
       ),
   }
 }
 export type IndexQueries = ReturnType<typeof createIndexQueries>
 
 const operationOrder = { order: ['requested_at', 'operation_id'], descending: true }
-const ownershipOrder = { order: ['since', 'room_id', 'event_id'], descending: true }
+const ownershipOrder = { order: ['since', 'room_id', 'event_id'], packers: { since: packTime, event_id: packId }, descending: true }

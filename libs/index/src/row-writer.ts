@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { packTime } from '#index/derived'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
 import { createActivityWriter } from './activity-writer.js'
 import { createAnomaliesWriter } from './anomalies-writer.js'
@@ -22,9 +23,13 @@ export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) 
     .map((create) => create(db))
     .concat(broadcasts.write)
   const upsertLastCallback = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
-  const deleteStatements = perRoomTables
-    .map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
-    .concat(db.prepare(`DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`))
+  const deleteStatements = [
+    ...perRoomTables.map((table) => `DELETE FROM ${table} WHERE room_id = ?`),
+    `DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`,
+    // Every named owner is a participant, so `named_owners` needs no index by room.
+    `DELETE FROM named_owners WHERE (account, room_id) IN (SELECT account, room_id FROM participants WHERE room_id = ?)`,
+    `DELETE FROM participants WHERE room_id = ? AND role = 'owner'`,
+  ].map((sql) => db.prepare(sql))
   return {
     /** @throws RoomIndexingError if a room's data cannot be stored */
     write: (changes: readonly VersionedRoomChange[]): void => {
@@ -68,7 +73,14 @@ const findLastCallbackTime = ({ state }: RoomChange): string =>
 
 const createRoomsWriter = (db: DatabaseSync): TableWriter => {
   const deleteRoom = db.prepare('DELETE FROM rooms WHERE status = ? AND room_id = ?')
-  const upsertRoom = db.prepare('INSERT OR REPLACE INTO rooms VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const detailColumns = 'updated_at, activity_status, is_public_visible, categories, folded_name'
+  const upsertRoom = db.prepare(
+    `INSERT OR REPLACE INTO rooms (${detailColumns}, status, room_id, owner, created_at, folded_id) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+  )
+  // Unlike the upsert, this statement writes only the indexes that contain one of its columns.
+  const updateDetails = db.prepare(
+    `UPDATE rooms SET (${detailColumns}) = (?, ?, ?, ?, ?) WHERE status = ? AND room_id = ? AND +owner IS ? AND +created_at = ?`,
+  )
   const upsertView = db.prepare(
     'INSERT INTO room_views VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view',
   )
@@ -86,19 +98,21 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
       deleteRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
     }
     const { roomName, category = [], activityStatus = null, isPublicVisible } = room.info
-    upsertRoom.run(
-      roomId,
-      room.status,
-      // If the creation time is unknown, assume that the room predates the ledger, and sort it before all other rooms.
-      room.createdAt ?? '',
-      room.updatedAt,
-      room.owner,
+    const columns = [
+      packTime(room.updatedAt),
       activityStatus,
       isPublicVisible === undefined ? null : Number(isPublicVisible),
       category.map((tag) => `,${tag},`).join(''),
-      normalizeForSearch(roomId),
       normalizeForSearch(roomName ?? ''),
-    )
+      room.status,
+      roomId,
+      room.owner,
+      // If the creation time is unknown, assume that the room predates the ledger, and sort it before all other rooms.
+      packTime(room.createdAt ?? ''),
+    ]
+    if (previous?.life?.owner !== room.owner || updateDetails.run(...columns).changes === 0) {
+      upsertRoom.run(...columns, normalizeForSearch(roomId))
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 import type { ReadModelSchema } from '#index/derived'
+import { migrations } from './migrations.js'
 
 /**
  * The columns that rooms are filtered by. A search with few matches scans all rooms, so these columns are stored separately from the large
@@ -9,10 +10,12 @@ const filterColumns = 'owner, activity_status, is_public_visible, categories, fo
 /**
  * Every index on `rooms` starts with the status column, so one index serves both active and destroyed rooms. Listing all rooms merges the
  * two index ranges. The numeric columns have no declared type, so that an unexpected value from the vendor cannot stop the indexer.
+ *
+ * Columns of type ANY hold the results of `packTime` or `packId`, and BLOB columns hold the results of `packJson`.
  */
 const tables = `
   CREATE TABLE rooms (
-    room_id TEXT, status TEXT, created_at TEXT NOT NULL, updated_at TEXT NOT NULL, owner TEXT, activity_status, is_public_visible,
+    room_id TEXT, status TEXT, created_at ANY NOT NULL, updated_at ANY NOT NULL, owner TEXT, activity_status, is_public_visible,
     categories TEXT NOT NULL, folded_id TEXT NOT NULL, folded_name TEXT NOT NULL, PRIMARY KEY (status, room_id)
   ) WITHOUT ROWID;
   CREATE INDEX rooms_by_update ON rooms (status, updated_at, room_id, ${filterColumns});
@@ -48,15 +51,16 @@ const tables = `
   CREATE INDEX open_operations ON operations (requested_at, operation_id) WHERE is_open = 1;
 
   CREATE TABLE ownerships (
-    account TEXT NOT NULL, since TEXT NOT NULL, room_id TEXT NOT NULL, event_id TEXT NOT NULL, view TEXT NOT NULL,
-    PRIMARY KEY (account, since, room_id, event_id)
+    account TEXT NOT NULL, since ANY NOT NULL, room_id TEXT NOT NULL, event_id ANY NOT NULL, life INTEGER NOT NULL,
+    is_first INTEGER NOT NULL, view BLOB NOT NULL, PRIMARY KEY (account, since, room_id, event_id)
   ) STRICT, WITHOUT ROWID;
-  CREATE INDEX ownerships_of_room ON ownerships (room_id);
+  CREATE INDEX ownerships_of_room ON ownerships (room_id, life, is_first);
 
   CREATE TABLE owner_changes (
-    room_id TEXT NOT NULL, at TEXT NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, from_account TEXT, to_account TEXT NOT NULL,
-    actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, view TEXT NOT NULL, PRIMARY KEY (room_id, at, sequence)
-  ) STRICT;
+    room_id TEXT NOT NULL, at ANY NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, revision INTEGER NOT NULL, from_account TEXT,
+    to_account TEXT NOT NULL, actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, view BLOB NOT NULL,
+    PRIMARY KEY (room_id, at, sequence)
+  ) STRICT, WITHOUT ROWID;
   CREATE INDEX owner_changes_by_time ON owner_changes (at, room_id, sequence);
   CREATE INDEX owner_changes_from ON owner_changes (from_account, at, room_id, sequence);
   CREATE INDEX owner_changes_to ON owner_changes (to_account, at, room_id, sequence);
@@ -65,8 +69,8 @@ const tables = `
   CREATE INDEX owner_changes_on_behalf_of ON owner_changes (on_behalf_of, at, room_id, sequence) WHERE on_behalf_of IS NOT NULL;
 
   CREATE TABLE actions (
-    room_id TEXT, revision INTEGER, person TEXT, at TEXT NOT NULL, role TEXT NOT NULL, type TEXT NOT NULL, event_id TEXT NOT NULL,
-    operation_id TEXT, is_imported INTEGER NOT NULL, PRIMARY KEY (room_id, revision, person)
+    room_id TEXT, revision INTEGER, person TEXT, at ANY NOT NULL, operation_id TEXT, view BLOB NOT NULL,
+    PRIMARY KEY (room_id, revision, person)
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX actions_of_person ON actions (person, at, room_id, revision);
   CREATE TABLE people (person TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
@@ -75,23 +79,26 @@ const tables = `
     DELETE FROM people WHERE person = old.person;
   END;
 
-  CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, end_ms REAL, view TEXT, UNIQUE (room_id, life)) STRICT;
+  CREATE TABLE broadcasts (
+    id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, end_ms REAL, room_name_json TEXT, view BLOB, UNIQUE (room_id, life)
+  ) STRICT;
   CREATE INDEX broadcasts_of_room_by_end ON broadcasts (room_id, end_ms, life);
   CREATE TABLE broadcast_figures (
-    change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, on_air TEXT, room_id TEXT, life INTEGER,
-    from_ms, to_ms, earliest_ms, latest_ms, seconds, cause TEXT, leader TEXT,
-    viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
+    change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners BLOB, on_air BLOB, room_id TEXT, life INTEGER,
+    from_ms INTEGER, to_ms INTEGER, earliest_ms INTEGER, latest_ms INTEGER, seconds NUMERIC, cause TEXT, leader TEXT,
+    viewers NUMERIC, gifts_sent NUMERIC, gift_coins NUMERIC, gift_senders NUMERIC, likes NUMERIC,
+    has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER
   );
   CREATE INDEX deleted_broadcasts ON broadcast_figures (broadcast) WHERE life = 0;
   CREATE TABLE on_air_events (
-    room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
+    room_id TEXT, occurred_at ANY, event_id ANY, view BLOB NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX on_air_events_by_retry_key ON on_air_events (room_id, retry_key) WHERE retry_key IS NOT NULL;
   CREATE TABLE on_air_streams (room_id TEXT PRIMARY KEY, revision INTEGER NOT NULL, position TEXT NOT NULL) STRICT, WITHOUT ROWID;
 
   CREATE TABLE anomalies (
-    room_id TEXT NOT NULL, event_id TEXT NOT NULL, kind TEXT NOT NULL, known_at TEXT NOT NULL, occurred_at TEXT NOT NULL,
-    is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, view TEXT NOT NULL, PRIMARY KEY (room_id, event_id, kind)
+    room_id TEXT NOT NULL, event_id ANY NOT NULL, kind TEXT NOT NULL, known_at ANY NOT NULL, occurred_at ANY NOT NULL,
+    is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, view BLOB NOT NULL, PRIMARY KEY (room_id, event_id, kind)
   ) STRICT;
   CREATE INDEX anomalies_by_time ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_reviewed, is_routine);
   CREATE INDEX anomalies_of_kind ON anomalies (kind, known_at, occurred_at, room_id, event_id, is_reviewed, is_routine);
@@ -116,23 +123,15 @@ const tables = `
   ) STRICT, WITHOUT ROWID;
 
   CREATE TABLE named_owners (
-    account TEXT NOT NULL, room_id TEXT NOT NULL, known_at TEXT NOT NULL, since TEXT, until TEXT, PRIMARY KEY (account, room_id)
+    account TEXT NOT NULL, room_id TEXT NOT NULL, known_at ANY NOT NULL, since ANY, until ANY, PRIMARY KEY (account, room_id)
   ) STRICT, WITHOUT ROWID;
-  CREATE INDEX named_owners_of_room ON named_owners (room_id);
 
   CREATE TABLE participants (
     id INTEGER PRIMARY KEY AUTOINCREMENT, room_id TEXT NOT NULL, account TEXT NOT NULL, role TEXT NOT NULL, UNIQUE (room_id, account, role)
   ) STRICT;
-  CREATE TRIGGER add_owner_to_participants AFTER INSERT ON named_owners
-  WHEN NOT EXISTS (SELECT 1 FROM participants WHERE room_id = new.room_id AND account = new.account AND role = 'owner') BEGIN
-    INSERT INTO participants VALUES (NULL, new.room_id, new.account, 'owner');
-  END;
-  CREATE TRIGGER remove_owner_from_participants AFTER DELETE ON named_owners BEGIN
-    DELETE FROM participants WHERE room_id = old.room_id AND account = old.account AND role = 'owner';
-  END;
 `
 
-/** The tables that have rows for each room, other than `rooms` and the broadcast tables. */
+/** The tables that have rows for each room, other than `rooms`, `named_owners`, `participants`, and the broadcast tables. */
 export const perRoomTables = [
   'room_views',
   'room_states',
@@ -142,12 +141,11 @@ export const perRoomTables = [
   'ownerships',
   'owner_changes',
   'actions',
-  'named_owners',
   'anomalies',
 ]
 
-/** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 26, tables }
+/** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 27, tables, migrations }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

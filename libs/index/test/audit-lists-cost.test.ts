@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile, packJson } from '#index/derived'
 import { buildActivityQuery } from '../src/activity.js'
 import { buildOwnerChangesQuery } from '../src/owner-changes.js'
 import { readPage, type PagedQuery } from '../src/paging.js'
@@ -9,10 +9,11 @@ import { roomIndexSchema } from '../src/schema.js'
 /** Creates an index in which every filter below matches some rows. The `rare` person has 30 of them at any size. */
 const createIndex = (rowCount: number): DatabaseSync => {
   const db = createReadModelFile(':memory:', roomIndexSchema)
+  const view = `x'${packJson({}).toString('hex')}'`
   const rows = `WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ${rowCount})
     SELECT n, printf('t%06d', n) AS at, iif(n % ${rowCount / 30} = 0, 'rare', 'common') AS name FROM numbers`
-  db.exec(`INSERT INTO owner_changes SELECT name, at, 0, 1, name, 'next', name, 'dashboard', 'staff', '{}' FROM (${rows})`)
-  db.exec(`INSERT INTO actions SELECT name, n, name, at, 'actor', 'RoomUpdated', 'id', NULL, 0 FROM (${rows})`)
+  db.exec(`INSERT INTO owner_changes SELECT name, at, 0, 1, n, name, 'next', name, 'dashboard', 'staff', ${view} FROM (${rows})`)
+  db.exec(`INSERT INTO actions SELECT name, n, name, at, NULL, ${view} FROM (${rows})`)
   return db
 }
 const indexes = [300, 3000].map(createIndex)

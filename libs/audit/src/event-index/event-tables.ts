@@ -1,25 +1,28 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
+import { packJson, packTime, unknownTime, unpackJson } from '#index/derived'
 import type { RecordedEvent } from '#store'
 import { getOccurredAt, listEventKeys, listQueryKeys, type EventQuery } from './event-query.js'
 
 /**
- * The event index. `leaves` has one row per leaf of the Merkle tree, and `place` is the leaf's index. A checksum of the stream's name
- * keeps the rows short. A collision only causes an unneeded read.
+ * The event index. `leaves` has one row per leaf of the Merkle tree, and `place` is the leaf's index. Streams, types, and keys are stored
+ * as checksums, which keeps the rows short. A collision only causes an unneeded read. `leaves.keys` lists the leaf's rows in `keys`.
  *
  * `blocks` is a block range index: it has the time range of each event type within each block of consecutive leaves. A search skips the
  * blocks that cannot match and gets its results in log order, which an ordinary index on time would have to sort for every page.
  */
 export const eventIndexTables = `
-  CREATE TABLE leaves (position INTEGER PRIMARY KEY, place INTEGER, stream_crc INTEGER, type TEXT, occurred_at TEXT) STRICT;
-  CREATE TABLE keys (key TEXT, position INTEGER, PRIMARY KEY (key, position)) STRICT, WITHOUT ROWID;
-  CREATE INDEX keys_of_leaf ON keys (position);
+  CREATE TABLE leaves (position INTEGER PRIMARY KEY, place INTEGER, stream_crc INTEGER, type INTEGER, occurred_at ANY, keys BLOB) STRICT;
+  CREATE TABLE keys (key INTEGER, position INTEGER, PRIMARY KEY (key, position)) STRICT, WITHOUT ROWID;
   CREATE TABLE blocks (
-    block INTEGER, type TEXT, first_position INTEGER, last_position INTEGER, earliest TEXT, latest TEXT, PRIMARY KEY (block, type)
+    block INTEGER, type INTEGER, first_position INTEGER, last_position INTEGER, earliest ANY, latest ANY, PRIMARY KEY (block, type)
   ) STRICT, WITHOUT ROWID;
 `
 
 const leavesPerBlock = 2_048
+
+/** The checksum is signed, so that SQLite stores it in four bytes. */
+const toChecksum = (text: string): number => crc32(text) | 0
 
 /** Where to find a leaf's event in the log. */
 export interface LeafLocation {
@@ -31,21 +34,24 @@ export interface LeafLocation {
 
 /** Call the methods inside a transaction. */
 export const createEventIndexWriter = (db: DatabaseSync) => {
-  const insertLeaf = db.prepare('INSERT OR REPLACE INTO leaves VALUES (?, ?, ?, ?, ?)')
-  const updateLeaf = db.prepare('UPDATE leaves SET stream_crc = ?, type = ?, occurred_at = ? WHERE position = ? RETURNING place')
+  const insertLeaf = db.prepare('INSERT OR REPLACE INTO leaves VALUES (?, ?, ?, ?, ?, ?)')
+  const selectLeaf = db.prepare('SELECT place, keys FROM leaves WHERE position = ?')
   const insertKey = db.prepare('INSERT OR IGNORE INTO keys VALUES (?, ?)')
-  const deleteKeys = db.prepare('DELETE FROM keys WHERE position = ?')
+  const deleteKey = db.prepare('DELETE FROM keys WHERE key = ? AND position = ?')
   const selectBlockRange = db.prepare('SELECT min(first_position) AS first, max(last_position) AS last FROM blocks WHERE block = ?')
   const deleteBlock = db.prepare('DELETE FROM blocks WHERE block = ?')
   const addToBlocks = db.prepare(`
     INSERT INTO blocks
-    SELECT place / ${leavesPerBlock}, type, min(position), max(position), coalesce(min(occurred_at), '~'), coalesce(max(occurred_at), '')
+    SELECT place / ${leavesPerBlock}, type, min(position), max(position),
+      coalesce(min(occurred_at), '~'), coalesce(max(occurred_at), ${unknownTime})
     FROM leaves WHERE position BETWEEN ? AND ? GROUP BY 1, 2
     ON CONFLICT DO UPDATE SET
       last_position = excluded.last_position, earliest = min(earliest, excluded.earliest), latest = max(latest, excluded.latest)`)
 
-  const insertKeys = (event: RecordedEvent): void => {
-    for (const key of listEventKeys(event)) {
+  const writeLeaf = (event: RecordedEvent, index: number): void => {
+    const keys = [...new Set(listEventKeys(event))].map(toChecksum)
+    insertLeaf.run(event.position, index, toChecksum(event.stream), toChecksum(event.type), packTime(getOccurredAt(event)), packJson(keys))
+    for (const key of keys) {
       insertKey.run(key, event.position)
     }
   }
@@ -53,8 +59,7 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
     /** Adds the events of consecutive leaves. */
     add: (events: readonly RecordedEvent[], firstIndex: number): void => {
       for (const [offset, event] of events.entries()) {
-        insertLeaf.run(event.position, firstIndex + offset, crc32(event.stream), event.type, getOccurredAt(event))
-        insertKeys(event)
+        writeLeaf(event, firstIndex + offset)
       }
       if (events.length > 0) {
         addToBlocks.run(events[0]!.position, events.at(-1)!.position)
@@ -64,10 +69,12 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
     replace: (events: readonly RecordedEvent[]): void => {
       const blocks = new Set<number>()
       for (const event of events) {
-        const { place } = updateLeaf.get(crc32(event.stream), event.type, getOccurredAt(event), event.position)!
+        const { place, keys } = selectLeaf.get(event.position)!
         blocks.add(Math.floor(Number(place) / leavesPerBlock))
-        deleteKeys.run(event.position)
-        insertKeys(event)
+        for (const key of unpackJson<number[]>(keys as Uint8Array)) {
+          deleteKey.run(key, event.position)
+        }
+        writeLeaf(event, Number(place))
       }
       for (const block of blocks) {
         const { first, last } = selectBlockRange.get(block)!
@@ -79,9 +86,10 @@ export const createEventIndexWriter = (db: DatabaseSync) => {
 }
 
 const typeCondition = '(:types IS NULL OR type IN (SELECT value FROM json_each(:types)))'
+/** Another program's time may have a format that cannot be packed. It sorts after all packed times, so `to` must not exclude it. */
 const leafCondition = `
   position > :after AND position <= :end AND (:streams IS NULL OR stream_crc IN (SELECT value FROM json_each(:streams)))
-  AND ${typeCondition} AND (:from IS NULL OR occurred_at >= :from) AND (:to IS NULL OR occurred_at < :to)`
+  AND ${typeCondition} AND (:from IS NULL OR occurred_at >= :from) AND (:to IS NULL OR occurred_at < :to OR typeof(occurred_at) = 'text')`
 
 export const createEventIndexReader = (db: DatabaseSync) => {
   const selectLastPosition = db.prepare('SELECT max(position) AS position FROM leaves')
@@ -96,7 +104,7 @@ export const createEventIndexReader = (db: DatabaseSync) => {
   const selectBlocks = db.prepare(`
     SELECT min(first_position) AS first, max(last_position) AS last FROM blocks
     WHERE block >= (SELECT place / ${leavesPerBlock} FROM leaves WHERE position > :after ORDER BY position LIMIT 1)
-      AND (:from IS NULL OR latest >= :from) AND (:to IS NULL OR earliest < :to) AND ${typeCondition}
+      AND (:from IS NULL OR latest >= :from) AND (:to IS NULL OR earliest < :to OR typeof(latest) = 'text') AND ${typeCondition}
     GROUP BY block ORDER BY block`)
 
   return {
@@ -112,9 +120,9 @@ export const createEventIndexReader = (db: DatabaseSync) => {
      */
     findPositions: (query: EventQuery, after: number, end: number, limit: number): readonly number[] => {
       const { types, from = null, to = null } = query
-      const filter = { types: types ? JSON.stringify(types) : null, from, to, after }
-      const streams = query.streams ? JSON.stringify(query.streams.map((stream) => crc32(stream))) : null
-      const keys = listQueryKeys(query)
+      const filter = { types: types ? JSON.stringify(types.map(toChecksum)) : null, from: packTime(from), to: packTime(to), after }
+      const streams = query.streams ? JSON.stringify(query.streams.map(toChecksum)) : null
+      const keys = listQueryKeys(query)?.map(toChecksum)
       if (keys) {
         return keys.flatMap((key) => selectByKey.all({ ...filter, streams, end, limit, key }).map(({ position }) => Number(position)))
       }

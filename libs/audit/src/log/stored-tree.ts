@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent, RewriteSummary } from '#store'
-import { createLogCheckpointWriter, type ReadModelSchema } from '#index/derived'
+import { createLogCheckpointWriter, packId, type ReadModelSchema } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
 import { isAuditedStream, toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'
@@ -62,8 +62,8 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
       }
       return node
     },
-    indexOf: (eventId: string): number | undefined => findLeaf.get(toEventKey(eventId))?.['place'] as number | undefined,
-    positionOf: (eventId: string): number | undefined => findLeaf.get(toEventKey(eventId))?.['position'] as number | undefined,
+    indexOf: (eventId: string): number | undefined => findLeaf.get(packId(eventId))?.['place'] as number | undefined,
+    positionOf: (eventId: string): number | undefined => findLeaf.get(packId(eventId))?.['position'] as number | undefined,
   }
 }
 
@@ -100,7 +100,7 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
         const auditedEvents = events.filter(({ stream }) => isAuditedStream(streams, stream))
         eventIndex.add(auditedEvents, tree.size())
         for (const event of auditedEvents) {
-          addEventId.run(toEventKey(event.id), event.position)
+          addEventId.run(packId(event.id), event.position)
           for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) {
             nodes.push(node)
           }
@@ -123,12 +123,8 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
     rewrite: ({ ids }: RewriteSummary): void =>
       inTransaction(db, () => {
         for (const [oldId, newId] of ids) {
-          updateEventId.run(toEventKey(newId), toEventKey(oldId))
+          updateEventId.run(packId(newId), packId(oldId))
         }
       }),
   }
 }
-
-/** Most event IDs are UUIDs, which take half the space when stored as bytes. */
-const toEventKey = (eventId: string): string | Buffer =>
-  /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(eventId) ? Buffer.from(eventId.replaceAll('-', ''), 'hex') : eventId

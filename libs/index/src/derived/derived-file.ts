@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import type { RawEventLog } from '#store'
 import {
@@ -12,14 +13,18 @@ import {
   consumeCleanShutdownMarker,
   writeCleanShutdownMarker,
 } from '#store/sqlite-file'
+import { getErrorMessage } from './error-message.js'
 import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
+import { listSchemaObjects, migrateTables, type TableMigration } from './migrate-tables.js'
 
 /** The tables of a read-model database, not including the checkpoint table. */
 export interface ReadModelSchema {
-  /** Increment this whenever the tables or their contents change. A file with a different version is rebuilt. */
+  /** Increment this whenever the tables or their contents change. A file with a different version is migrated or rebuilt. */
   readonly formatVersion: number
   /** The SQL that creates the tables. */
   readonly tables: string
+  /** The migrations, by the format version that they start from. */
+  readonly migrations?: Readonly<Record<number, TableMigration>>
 }
 
 export interface ReadModelFileOptions {
@@ -31,8 +36,8 @@ export interface ReadModelFileOptions {
 
 /**
  * Opens a read-model database: a SQLite file that can be rebuilt from the event log at any time. The file is replaced with an empty one if
- * it is missing, corrupt, or modified, has a different version, or was built from a different log. The reason for discarding a file is
- * logged.
+ * it is missing, corrupt, or modified, has a version that cannot be migrated, or was built from a different log. The reason for
+ * discarding a file is logged.
  * @throws StoreUnavailableError
  * @throws Error if another process has the file open, or its directory is not writable
  */
@@ -83,14 +88,15 @@ const lockDerivedFile = (file: string): Disposable => {
 }
 
 /** Opens an existing database file. Returns undefined if the file is missing or must be rebuilt. */
-const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema): Promise<DatabaseSync | undefined> => {
+const openIfUsable = async (options: ReadModelFileOptions, schema: ReadModelSchema): Promise<DatabaseSync | undefined> => {
+  const { file, logger } = options
   if (!existsSync(file)) {
     return undefined
   }
   let db: DatabaseSync | undefined
   try {
     db = new DatabaseSync(file)
-    const rebuildReason = await findRebuildReason(db, file, schema, store)
+    const rebuildReason = await checkAndMigrate(db, options, schema)
     // A file without a checkpoint is either empty or only partly built.
     if (rebuildReason === undefined && readLogCheckpoint(db)) {
       db.exec(connectionPragmas)
@@ -112,8 +118,9 @@ const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schem
   return undefined
 }
 
-/** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
-const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: ReadModelSchema, store: RawEventLog) => {
+/** Migrates the file if necessary. Returns the reason why it must be rebuilt, or undefined if it is usable. */
+const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema) => {
+  const { formatVersion, tables, migrations } = schema
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // The caller must hold the file lock. Otherwise, this could read the clean-shutdown marker of a file that another process has open.
   const version = pragma('user_version')
@@ -121,23 +128,30 @@ const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion
   if (marker === 'altered') {
     return 'was modified after it was closed'
   }
-  if (version !== formatVersion) {
+  const migration = migrations?.[Number(version)]
+  if (version !== formatVersion && !migration) {
     return `has format version ${String(version)} instead of ${formatVersion}`
-  }
-  using expected = new DatabaseSync(':memory:')
-  expected.exec(logCheckpointTable + tables)
-  if (describeSchema(db) !== describeSchema(expected)) {
-    return 'does not have the expected tables'
   }
   const check = marker === 'intact' ? 'ok' : pragma('integrity_check(1)')
   if (check !== 'ok') {
     return `is damaged (${String(check)})`
   }
+  using expected = new DatabaseSync(':memory:')
+  expected.exec(logCheckpointTable + tables)
+  if (migration) {
+    logger?.info({ file }, `Migrating ${file} from format version ${String(version)} to ${formatVersion}`)
+    try {
+      migrateTables(db, migration, listSchemaObjects(expected), formatVersion)
+    } catch (error) {
+      // The message of a JSON error quotes the row, which may name a person.
+      return `could not be migrated (${isSqliteError(error) ? getErrorMessage(error) : 'a row is invalid'})`
+    }
+  }
+  if (!isDeepStrictEqual(listSchemaObjects(db), listSchemaObjects(expected))) {
+    return 'does not have the expected tables'
+  }
   return (await isBuiltFromStore(store, db)) ? undefined : 'was built from another log'
 }
-
-const describeSchema = (db: DatabaseSync): string =>
-  JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
 
 /** Creates a read-model database with empty tables, deleting any existing file at that path. */
 export const createReadModelFile = (file: string, { formatVersion, tables }: ReadModelSchema): DatabaseSync => {

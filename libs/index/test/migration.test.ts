@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { describe, expect, it } from 'vitest'
+import { openRoomIndex } from '../src/index.js'
+import { recordMigrationEvents } from './support/migration-events.js'
+import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from './support/open.js'
+
+const createOldIndex = async (damageSql = '') => {
+  const store = await openTempStore()
+  await recordMigrationEvents(store)
+  const file = join(createTempDirectory(), 'directory.db')
+  using db = new DatabaseSync(file)
+  db.exec(readFileSync(new URL('./support/index-0.3.0.sql', import.meta.url), 'utf8') + damageSql)
+  return { store, file }
+}
+
+const readTables = (file: string) => {
+  using db = new DatabaseSync(file, { readOnly: true })
+  const tables = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all()
+  return Object.fromEntries(tables.map(({ name }) => [name, db.prepare(`SELECT * FROM ${name}`).all()]))
+}
+
+describe('the room index of version 0.3.0', () => {
+  it('has the same rows as a rebuilt index as soon as it is opened', async () => {
+    const { store, file } = await createOldIndex()
+    const rebuiltFile = join(createTempDirectory(), 'directory.db')
+    await waitUntilCaughtUp(await startTestIndex(store, { file: rebuiltFile }))
+
+    const roomIndex = await openRoomIndex({ store, file })
+    expect(roomIndex.position()).toBe(await store.head())
+    await roomIndex.stop()
+    expect(readTables(file)).toEqual(readTables(rebuiltFile))
+  })
+
+  it.each(['DROP TABLE actions', "UPDATE on_air_events SET view = 'anna'"])('is rebuilt after %s', async (damageSql) => {
+    const { store, file } = await createOldIndex(damageSql)
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.messages.join()).toContain('could not be migrated')
+    expect(roomIndex.messages.join()).not.toContain('anna')
+    expect(getPageItems(roomIndex.listOnAirPeriods('show', { limit: 9 }))).toMatchObject([{ account: 'anna' }])
+  })
+})
