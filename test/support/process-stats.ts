@@ -10,9 +10,9 @@ export const readResidentMb = (pid: number): number =>
 export const readPeakResidentMb = (pid: number): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
-/** Returns the CPU time that a process has used, in milliseconds. /proc reports it in ticks of 10 ms. */
-export const readCpuTimeMs = (pid: number): number => {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+/** Returns the CPU time that a process or one of its threads has used, in milliseconds. /proc reports it in ticks of 10 ms. */
+export const readCpuTimeMs = (pid: number, threadId?: number): number => {
+  const fields = readFileSync(threadId === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${threadId}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')
   return (Number(fields[11]) + Number(fields[12])) * 10
