@@ -2,6 +2,7 @@ import { HtmlValidate } from 'html-validate'
 import { describe, expect, it } from 'vitest'
 import type { AuditLog } from '#audit'
 import { createRoomLedger } from '#ledger'
+import type { Coverage } from '#ledger/coverage'
 import { toRoomStreamName, type RoomEvent } from '#room'
 import type { EventToAppend } from '#store'
 import { at, recorded } from '../../../libs/room/test/fixtures.js'
@@ -74,7 +75,8 @@ const getReport = async (events: readonly RoomEvent[], query: Partial<OwnerLooku
   const ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
   const auditLog = { indexOf: () => 48_200 } as unknown as AuditLog
   const checkpoints = { signNow: async () => checkpoint } as unknown as CheckpointsService
-  const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints)
+  const coverage = { since: null, findGaps: () => [] } as unknown as Coverage
+  const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints, coverage)
   const page = await handler.execute(new GetOwnerReportQuery({ roomId, ...query }, { kind: 'apiKey', id: 'auditor' }))
   if ('refused' in page) {
     throw new Error(page.refused)
