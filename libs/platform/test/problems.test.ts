@@ -208,10 +208,10 @@ const renderProblemsPage = (): string =>
     'Branch on `type`, which is stable, rather than on `title` or `detail`. A `GET` request for the `type` path returns its explanation.',
     'Responses with status 429 or 503 include `Retry-After`, in seconds.',
     '',
-    '| Type | Status | Title | Meaning |',
-    '|---|---|---|---|',
+    '| Type | Status | Meaning |',
+    '|---|---|---|',
     ...Object.entries(problemTypes).map(
-      ([slug, { status, title, meaning }]) => `| \`/problems/${slug}\` | ${status} | ${title} | ${meaning} |`,
+      ([slug, { status, meaning }]) => `| \`/problems/${slug}\` | ${status} | ${meaning} |`,
     ),
     '',
   ].join('\n')
