@@ -210,8 +210,6 @@ const renderProblemsPage = (): string =>
     '',
     '| Type | Status | Meaning |',
     '|---|---|---|',
-    ...Object.entries(problemTypes).map(
-      ([slug, { status, meaning }]) => `| \`/problems/${slug}\` | ${status} | ${meaning} |`,
-    ),
+    ...Object.entries(problemTypes).map(([slug, { status, meaning }]) => `| \`/problems/${slug}\` | ${status} | ${meaning} |`),
     '',
   ].join('\n')

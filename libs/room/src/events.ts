@@ -244,7 +244,10 @@ export interface RoomEventMetadata {
   readonly schema: Integer
   /** When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time. */
   readonly occurredAt: string
-  /** When the service recorded the event. It never decreases within one process. */
+  /**
+   * When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the
+   * vendor's clock confirms its correction.
+   */
   readonly recordedAt: string
   readonly source: Source
   /** Where the value of `occurredAt` came from. */

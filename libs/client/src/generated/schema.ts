@@ -2409,7 +2409,7 @@ export interface components {
       since: string | null
       /**
        * Format: date-time
-       * @description When the service recorded the event. It never decreases within one process.
+       * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
        */
       recordedAt: string
       life: number
@@ -3815,7 +3815,7 @@ export interface components {
       occurredAt: string
       /**
        * Format: date-time
-       * @description When the service recorded the event. It never decreases within one process.
+       * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
        */
       recordedAt: string
       /** @enum {string} */
@@ -4020,7 +4020,7 @@ export interface components {
           occurredAt: string
           /**
            * Format: date-time
-           * @description When the service recorded the event. It never decreases within one process.
+           * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
            */
           recordedAt: string
           eventId: string
@@ -4111,7 +4111,7 @@ export interface components {
       since: string | null
       /**
        * Format: date-time
-       * @description When the service recorded the event. It never decreases within one process.
+       * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
        */
       recordedAt: string
       life: number
