@@ -1,5 +1,5 @@
 /**
- * The Node flags that the service always runs with. See docs/adr/001-node-24-from-npm.md for the measurements behind them.
+ * The Node flags that the service always runs with. See docs/adr/001-node-24-from-npm.md for the reason.
  * `bin/room-ledger.js` also loads this file on Node 20.
  */
 export const serviceNodeFlags: readonly string[] = ['--max-old-space-size=1536', '--max-semi-space-size=8']

@@ -76,7 +76,7 @@ const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
   foreign === undefined ? (data['requestedBy'] as JsonObject | undefined)?.['id'] : undefined
 
 /**
- * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). The eraser remembers which rooms it renamed and which event
+ * Applies the rules of an erasure to events (docs/reference/erasure.md). The eraser remembers which rooms it renamed and which event
  * IDs it replaced, so that it can update references to them in later streams. Pass the streams in the order that `sortStreamsForErasure`
  * returns.
  * @param newIds Receives a mapping from each replaced event ID to its new ID.
