@@ -1,12 +1,12 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
+import { withTimeout } from '#async'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
 import type { CallbackReceiver, Reconciler } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
-import { withTimeout, LOGGER, type Logger } from '#platform'
+import { LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
 import { CallbackGateway } from './callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
@@ -121,7 +121,7 @@ export class LifecycleService {
   async stop(http: HttpServer): Promise<void> {
     const startedAt = performance.now()
     const finishBy = (deadlineMs: number, step: Promise<unknown>): Promise<unknown> =>
-      Promise.race([step, delay(Math.max(lastWritesTimeoutMs, startedAt + deadlineMs - performance.now()), undefined, { ref: false })])
+      withTimeout(Math.max(lastWritesTimeoutMs, startedAt + deadlineMs - performance.now()), () => step, { fallback: undefined })
 
     // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted and forwarded.
     const backgroundStopped = this.stopBackgroundWork()

@@ -1,6 +1,6 @@
 /**
- * Small, dependency-free building blocks for asynchronous code: retry backoff, concurrency limits, per-key locking and batching, and
- * periodic background tasks. Each file can be read on its own; `keyed-mutex.ts` is a good place to start.
+ * Small, dependency-free building blocks for asynchronous code: retry backoff, concurrency limits, per-key locking and batching,
+ * timeouts, and periodic background tasks. Each file can be read on its own; `keyed-mutex.ts` is a good place to start.
  */
 export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'
 export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReachedResult, type ConcurrencySlot } from './concurrency-limiter.js'
@@ -9,3 +9,4 @@ export { createKeyedBatcher } from './keyed-batcher.js'
 export { KeyedMutex } from './keyed-mutex.js'
 export { forEachWithoutBlocking, mapWithoutBlocking, yieldIfBusy } from './time-slices.js'
 export { PeriodicTask, type PeriodicTaskOptions } from './periodic-task.js'
+export { withTimeout } from './with-timeout.js'

@@ -30,7 +30,6 @@ export { registerStrictJson } from './http/strict-json.js'
 export { RouteGuard } from './http/route.guard.js'
 export { validationPipe } from './http/validation.js'
 export { HEALTH_CHECKS, HealthController, type HealthCheck, type HealthResult } from './observability/health.js'
-export { withTimeout } from './observability/with-timeout.js'
 export {
   metricsRegistry,
   registerCounter,

@@ -1,5 +1,6 @@
+import { withTimeout } from '#async'
 import { signOutStreamPrefix } from '#ledger'
-import { withTimeout, type SignOutRegistry } from '#platform'
+import { type SignOutRegistry } from '#platform'
 import { createNonRoomEvent, type EventStore } from '#store'
 
 const readTimeoutMs = 2_000

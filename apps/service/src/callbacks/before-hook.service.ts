@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { withTimeout } from '#async'
 import type { BeforeHookRelay, HookResponse, ForwardedCallback } from '#feed/deliveries'
 import type { CallbackIntake } from '#ledger/inbox'
 import { callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
@@ -74,7 +75,7 @@ export class BeforeHookService {
   /** Waits until all in-flight callbacks are handled and stored. Call it after closing the HTTP server and before closing the store. */
   async close(): Promise<void> {
     await Promise.allSettled(this.inFlight)
-    await Promise.all([this.relay.close(), Promise.race([this.flush(), delay(closeTimeoutMs, undefined, { ref: false })])])
+    await Promise.all([this.relay.close(), withTimeout(closeTimeoutMs, () => this.flush(), { fallback: undefined })])
   }
 
   private async relayAndRecord({ callback, original, requestId, isDisconnected }: BeforeHookRequest): Promise<BeforeHookOutcome> {

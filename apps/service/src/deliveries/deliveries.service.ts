@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
+import { withTimeout } from '#async'
 import type { CallbackForwarder } from '#feed/deliveries'
-import { withTimeout } from '#platform'
 import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
 
 const forwardingCatchUpTimeoutMs = 1_000

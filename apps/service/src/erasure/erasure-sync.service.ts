@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask } from '#async'
+import { PeriodicTask, withTimeout } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
@@ -127,9 +127,9 @@ export class ErasureSync {
         () => true,
         () => false,
       )
-      this.isStoreUnavailable = !(await Promise.race([pollSucceeded, delay(pollTimeoutMs, false)]))
+      this.isStoreUnavailable = !(await withTimeout(pollTimeoutMs, () => pollSucceeded, { fallback: false }))
     }
-    return !this.isCatchingUp || Promise.race([this.caughtUp.then(() => true), delay(catchUpTimeoutMs, false)])
+    return !this.isCatchingUp || withTimeout(catchUpTimeoutMs, () => this.caughtUp.then(() => true), { fallback: false })
   }
 
   /**
@@ -202,7 +202,7 @@ export class ErasureSync {
         .join()
     const caughtUp = this.caughtUp.then(() => true)
     let progress = getProgress()
-    while (!(await Promise.race([caughtUp, delay(stallTimeoutMs, false, { ref: false })]))) {
+    while (!(await withTimeout(stallTimeoutMs, () => caughtUp, { fallback: false }))) {
       if (getProgress() === progress) {
         throw new StoreUnavailableError('The read models have stopped following the log. See /health/ready for the cause')
       }

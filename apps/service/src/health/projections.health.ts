@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
+import { withTimeout } from '#async'
 import type { HealthCheck, HealthResult } from '#platform'
 import { StoreUnavailableError } from '#store'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
@@ -38,7 +38,7 @@ export class ProjectionsHealthCheck implements HealthCheck {
   /** Returns undefined if the store is unavailable or does not respond in time. */
   private async tryLoadStatuses(): Promise<readonly ProjectionStatus[] | undefined> {
     try {
-      return await Promise.race([this.loadStatuses(), delay(statusTimeoutMs, undefined, { ref: false })])
+      return await withTimeout(statusTimeoutMs, () => this.loadStatuses(), { fallback: undefined })
     } catch (error) {
       if (error instanceof StoreUnavailableError) {
         return undefined

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
+import { withTimeout } from '#async'
 import { getInboxPath, Inbox, InboxInUseError } from '#ledger/inbox'
 import { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
@@ -115,7 +115,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
     // Ignore errors from closing. They often have the same cause, and the original error explains how to fix it.
     const closing = opening.then((resources) => resources.close()).catch(() => undefined)
     // A server that is down may never open.
-    await Promise.race([closing, delay(callbacksTimeoutMs, undefined, { ref: false })])
+    await withTimeout(callbacksTimeoutMs, () => closing, { fallback: undefined })
     throw addSettingNameToStoreError(error)
   }
 }

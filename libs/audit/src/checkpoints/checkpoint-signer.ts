@@ -1,7 +1,6 @@
 import type { KeyObject } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask } from '#async'
+import { KeyedMutex, PeriodicTask, withTimeout } from '#async'
 import { type EventStore } from '#store'
 import { readRegisteredSigningKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
@@ -284,18 +283,14 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     stop: async (): Promise<void> => {
       if (isStarted) {
         stopped ??= stopAndSignFinalCheckpoint()
-        await Promise.race([stopped, sleep(shutdownTimeoutMs, undefined, { ref: false })])
+        await withTimeout(shutdownTimeoutMs, () => stopped, { fallback: undefined })
       }
     },
     /**
      * Waits until the log has been compared with its checkpoints for the first time since startup. Until then, `status` cannot report that
      * the store was restored from a backup.
      */
-    waitForFirstCheck: async (timeoutMs: number): Promise<void> => {
-      const timer = new AbortController()
-      await Promise.race([firstAttempt.promise, sleep(timeoutMs, undefined, { ref: false, signal: timer.signal })])
-      timer.abort()
-    },
+    waitForFirstCheck: (timeoutMs: number): Promise<void> => withTimeout(timeoutMs, () => firstAttempt.promise, { fallback: undefined }),
     /** Compares the log with its checkpoints now. Returns false if that is not possible yet. @throws StoreUnavailableError */
     checkForLoss: async (): Promise<boolean> => {
       try {

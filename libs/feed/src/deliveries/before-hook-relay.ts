@@ -1,4 +1,5 @@
 import { request, type Dispatcher } from 'undici'
+import { withTimeout } from '#async'
 import { createDispatcher, type ProxySettings } from '#outbound'
 import type { ForwardedCallback } from './callback-source.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
@@ -68,15 +69,12 @@ export class BeforeHookRelay {
 
   private async sendTo(target: Target, hook: ForwardedCallback): Promise<RelayResult> {
     const abort = new AbortController()
-    // undici does not reject an aborted request that is still connecting, so the timeout needs its own promise.
-    const timeout = Promise.withResolvers<'timeout'>()
-    const timer = setTimeout(() => {
-      timeout.resolve('timeout')
-      abort.abort()
-    }, timeoutMs)
     const response = post(target, hook, abort.signal).catch(() => 'unreachable' as const)
-    const result = await Promise.race([timeout.promise, response])
-    clearTimeout(timer)
+    // undici does not reject an aborted request that is still connecting, so the signal alone cannot enforce the timeout.
+    const result = await withTimeout(timeoutMs, () => response, { fallback: 'timeout' })
+    if (result === 'timeout') {
+      abort.abort()
+    }
 
     const isAccepted = typeof result === 'object' && result.status < 300
     this.onAttempt?.(target.name, isAccepted ? 'taken' : 'lost')

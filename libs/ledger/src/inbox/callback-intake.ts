@@ -1,7 +1,6 @@
 import { EventEmitter, once } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import { PeriodicTask } from '#async'
+import { PeriodicTask, withTimeout } from '#async'
 import type { CallbackReader, ParsedCallback } from '#live-engine'
 import { getForwardingKey } from '#room'
 import { markErrorAsSensitive, StoreUnavailableError } from '#store'
@@ -199,7 +198,7 @@ export class CallbackIntake {
       if (this.receiver && this.appendsInFlight < maxAppendsInFlight) {
         callback.append ??= this.append(this.receiver, callback.parsed)
       }
-      const receipt = await Promise.race([callback.append, delay(lastResortTimeoutMs, undefined, { ref: false })]).catch(() => undefined)
+      const receipt = await withTimeout(lastResortTimeoutMs, () => callback.append, { fallback: undefined }).catch(() => undefined)
       if (!receipt) {
         throw inboxError
       }

@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { PeriodicTask } from '#async'
+import { PeriodicTask, withTimeout } from '#async'
 import type { InvalidPresenceCallback, PresenceCallback } from '#live-engine'
 import type { RoomLedger } from '../room-ledger.js'
 import { listSeatHolders, withAccounts, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'
@@ -89,7 +88,7 @@ export class PresenceFilter {
       return callbacks
     }
     if (!isBulk && !this.participants.isIndexCurrent && this.storeLookups < maxStoreLookups) {
-      await Promise.race([this.lookUpInStore(roomId, members), delay(storeLookupTimeoutMs, undefined, { ref: false })])
+      await withTimeout(storeLookupTimeoutMs, () => this.lookUpInStore(roomId, members), { fallback: undefined })
     }
     const knownParticipants = isBulk
       ? await this.participants.findInStore(roomId, members)

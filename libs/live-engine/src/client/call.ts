@@ -1,7 +1,7 @@
 import type { ProxySettings } from '#outbound'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { backoffDelay } from '#async'
+import { backoffDelay, withTimeout } from '#async'
 import { getCommandPath, restCommands } from '../wire/commands.js'
 import { classifyErrorCode, vendorErrorCodes } from '../wire/error-codes.js'
 import { signUserSig } from '../wire/user-sig.js'
@@ -175,7 +175,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   /** Reserves a rate limiter slot for one call. See `LiveEngineClient.admit`. */
   const admit = async (command: string, background = false): Promise<CallPermitResult> => {
     if (breaker.claimProbe()) {
-      await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
+      await withTimeout(maxProbeMs, () => probe(), { fallback: undefined })
     }
     const admission: CallPermitResult =
       breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }

@@ -1,11 +1,11 @@
 import { Controller, Get, Inject, ServiceUnavailableException } from '@nestjs/common'
 import { HealthCheckService, type HealthCheckResult, type HealthIndicatorResult } from '@nestjs/terminus'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { withTimeout } from '#async'
 import { Public } from '../auth/decorators.js'
 import { RouteFlags } from '../auth/route-options.js'
 import { LOGGER, type Logger } from '../logging/index.js'
 import { Problem } from '../problems/problem.js'
-import { withTimeout } from './with-timeout.js'
 
 export interface HealthResult {
   readonly ok: boolean

@@ -1,6 +1,6 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
+import { withTimeout } from '#async'
 import { getDroppedLines } from './non-blocking-output.js'
-import { withTimeout } from './with-timeout.js'
 
 export const metricsRegistry = new Registry()
 collectDefaultMetrics({ register: metricsRegistry })

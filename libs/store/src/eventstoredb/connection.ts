@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
+import { withTimeout } from '#async'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { withUtf8CertificateFiles } from './certificate-files.js'
 
@@ -51,7 +51,7 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
     },
     close: async () => {
       closing.abort()
-      await Promise.race([client.dispose(), delay(closeTimeoutMs, undefined, { ref: false })])
+      await withTimeout(closeTimeoutMs, () => client.dispose(), { fallback: undefined })
     },
   }
 }

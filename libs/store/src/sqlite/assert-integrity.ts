@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
-import { setTimeout as delay } from 'node:timers/promises'
+import { withTimeout } from '#async'
 import { consumeCleanShutdownMarker } from '#store/sqlite-file'
 import { getLastPositionFilePath, readLastPositionFile, type LastAcknowledgedEvent } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
@@ -56,10 +56,7 @@ export const assertStoreIntegrity = async (
     return undefined
   }
   const check = checkIntegrityInWorker(options)
-  const timeoutController = new AbortController()
-  const timeout = delay(limits.waitMs, 'timedOut' as const, { signal: timeoutController.signal }).catch(() => undefined)
-  const result = await Promise.race([check.corruption, timeout])
-  timeoutController.abort()
+  const result = await withTimeout(limits.waitMs, () => check.corruption, { fallback: 'timedOut' })
   if (result === 'timedOut') {
     check.unref()
     return { ...check, isTrusted: false }

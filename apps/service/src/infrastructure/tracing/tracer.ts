@@ -1,10 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { TraceFlags, type Span, type SpanContext, type SpanOptions } from '@opentelemetry/api'
 import { ExportResultCode } from '@opentelemetry/core'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace'
 import type { Logger } from 'pino'
+import { withTimeout } from '#async'
 import { createNodeAgentOptions, type ProxySettings } from '#outbound'
 
 /** How long to wait for the collector at shutdown. It is short so that the service still meets its shutdown deadline. */
@@ -49,7 +49,7 @@ export const openTracer = (endpoint: string, logger: Logger, proxy?: ProxySettin
     },
     /** Flushes the remaining spans, waiting at most one second. */
     close: (): Promise<unknown> =>
-      Promise.race([provider.shutdown().catch(() => undefined), delay(finalFlushTimeoutMs, undefined, { ref: false })]),
+      withTimeout(finalFlushTimeoutMs, () => provider.shutdown().catch(() => undefined), { fallback: undefined }),
   }
 }
 
