@@ -1,4 +1,4 @@
-import { generateActivity, toImportLine } from '../../apps/sandbox/src/index.js'
+import { generateActivity, toImportLine } from '../support/activity/generate-activity.js'
 import { activitySettings } from '../support/activity.js'
 import { buildCreateCallback, buildDestroyCallback } from '../support/on-air-steps.js'
 import type { Bench } from './bench.js'

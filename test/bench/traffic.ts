@@ -1,4 +1,4 @@
-import { getHost } from '../../apps/sandbox/src/index.js'
+import { getHost } from '../support/activity/generate-activity.js'
 import { buildCreateCallback, buildSeatsCallback } from '../support/on-air-steps.js'
 import { readPeakResidentMb } from '../support/process-stats.js'
 import { createCallbackClient } from '../support/vendor-load.js'

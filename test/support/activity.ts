@@ -1,4 +1,5 @@
-import { generateActivity, giftCallbackType, toImportLine, type ActivityOptions } from '../../apps/sandbox/src/index.js'
+import { generateActivity, toImportLine, type ActivityOptions } from './activity/generate-activity.js'
+import { giftCallbackType } from './activity/broadcast.js'
 
 /** The settings with which the service stores every generated callback. */
 export const activitySettings = { LIVE_RECORD_ON_AIR: 'true', LIVE_CALLBACK_KEEP: giftCallbackType }

@@ -1,5 +1,6 @@
-import { buildAccount } from '../../../apps/sandbox/src/activity/names.js'
-import { generateActivity, giftCallbackType, toImportLine } from '../../../apps/sandbox/src/index.js'
+import { buildAccount } from '../../support/activity/names.js'
+import { generateActivity, toImportLine } from '../../support/activity/generate-activity.js'
+import { giftCallbackType } from '../../support/activity/broadcast.js'
 import { activitySettings } from '../../support/activity.js'
 import { activityEnd, buildDerivedFiles } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'

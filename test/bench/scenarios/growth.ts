@@ -1,7 +1,7 @@
 import { globSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { getHost } from '../../../apps/sandbox/src/index.js'
+import { getHost } from '../../support/activity/generate-activity.js'
 import { activitySettings } from '../../support/activity.js'
 import { findFreePort } from '../../support/free-port.js'
 import { runProgram, waitForUrl } from '../../support/program.js'

@@ -1,6 +1,6 @@
 import { StatementSync } from 'node:sqlite'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { getHost } from '../../../apps/sandbox/src/index.js'
+import { getHost } from '../../support/activity/generate-activity.js'
 import { activitySettings, importActivity } from '../../support/activity.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createWorld, type World } from '../../support/world.js'

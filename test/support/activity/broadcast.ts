@@ -1,5 +1,5 @@
 import { callbackCommands, memberStateCallbackType, seatsChangedCallbackType, vendorSystemAccount } from '#live-engine/wire'
-import type { SeededRandom } from '../seeded-random.js'
+import type { SeededRandom } from '../../../apps/sandbox/src/seeded-random.js'
 import { buildAccount, buildTitle } from './names.js'
 
 export const giftCallbackType = 'Live.CallbackBeforeSendGift'

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { SeededRandom } from '../seeded-random.js'
+import type { SeededRandom } from '../../../apps/sandbox/src/seeded-random.js'
 
 const nicknames = ['lotus', 'comet', 'mango', 'tiger', 'pixel', 'maple', 'coral', 'ember']
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { activitySettings, importActivity } from '../../../test/support/activity.js'
-import { createWorld } from '../../../test/support/world.js'
-import { generateActivity, getHost } from '../src/index.js'
+import { activitySettings, importActivity } from '../activity.js'
+import { createWorld } from '../world.js'
+import { generateActivity, getHost } from './generate-activity.js'
 
 const until = Date.parse('2026-03-01T00:00:00Z')
 const generate = (options = {}) => [...generateActivity({ hosts: 30, days: 10, until, ...options })]

@@ -1,4 +1,4 @@
-import { SeededRandom } from '../seeded-random.js'
+import { SeededRandom } from '../../../apps/sandbox/src/seeded-random.js'
 import { generateBroadcast, giftCallbackType, type BroadcastPlan, type GeneratedCallback } from './broadcast.js'
 import { buildAccount } from './names.js'
 
