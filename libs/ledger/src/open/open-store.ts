@@ -81,9 +81,7 @@ const openAdapter = async (
       const embedded = createEmbeddedProjections(store, projectionDefinitions)
       // EventStoreDB's projections still show the original content of rewritten events, so compute the projections of those rooms locally.
       const isOutdated = (stream: string): boolean => rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)
-      const readEmitted: Projections['readEmitted'] = (stream, options) =>
-        (isOutdated(stream) ? embedded : serverProjections).readEmitted(stream, options)
-      return withLocalFallback({ ...serverProjections, readEmitted }, { local: embedded, isOutdated, isFact, logger: projectionsLogger })
+      return withLocalFallback(serverProjections, { local: embedded, isOutdated, isFact, logger: projectionsLogger })
     },
   }
 }

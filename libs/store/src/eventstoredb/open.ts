@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
 import { StoreUnavailableError, type RawEventStore } from '#store'
-import type { ProjectionDefinition, Projections } from '#store/projections'
+import type { ProjectionDefinition, ServerProjections } from '#store/projections'
 import { diagnoseCertificates } from './certificate.js'
 import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
@@ -99,7 +99,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
      *
      * @throws the error from `check` if a projection's source is invalid
      */
-    projections: (definitions: readonly ProjectionDefinition[], projectionOptions: EsdbProjectionsOptions): Projections =>
+    projections: (definitions: readonly ProjectionDefinition[], projectionOptions: EsdbProjectionsOptions): ServerProjections =>
       createEsdbProjections(connection, store, definitions, { ...projectionOptions, namePrefix }),
   }
 }

@@ -47,8 +47,6 @@ export interface Projections {
   start(): Promise<void>
   /** Frees the memory used in this process. Projections on a server keep running. */
   stop(): Promise<void>
-  /** Reads a projection's output stream, omitting entries from before the last rebuild. A missing stream yields nothing. */
-  readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
   /**
    * Returns the entries that were emitted for the given source events. The events must belong to one stream and be sorted by revision. If
    * the list skips some events, the result may include their entries too.
@@ -70,4 +68,10 @@ export interface Projections {
    * @throws if the name is unknown
    */
   enable(name: string): Promise<void>
+}
+
+/** The projections of a server, which stores their output. */
+export interface ServerProjections extends Projections {
+  /** Reads a projection's output stream, omitting entries from before the last rebuild. A missing stream yields nothing. */
+  readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { RawEventStore } from '#store'
-import type { ProjectionDefinition, Projections, ProjectionStatus } from '#store/projections'
+import type { ProjectionDefinition, ServerProjections, ProjectionStatus } from '#store/projections'
 import { createCategoryReader } from '../categories.js'
 import type { EsdbConnection } from '../connection.js'
 import { isTransient } from '../client-errors.js'
@@ -39,7 +39,7 @@ export const createEsdbProjections = (
   store: RawEventStore,
   definitions: readonly ProjectionDefinition[],
   { check, logger, namePrefix = '' }: EsdbProjectionsOptions & { readonly namePrefix?: string },
-): Projections => {
+): ServerProjections => {
   const projections = new Map(
     definitions.map((definition) => [
       definition.name,
@@ -133,7 +133,7 @@ export const createEsdbProjections = (
     await resume(name)
   }
 
-  const readCurrentEpoch: Projections['readEmitted'] = (stream, options) => readEmitted(store, deployments.getEpoch, stream, options)
+  const readCurrentEpoch: ServerProjections['readEmitted'] = (stream, options) => readEmitted(store, deployments.getEpoch, stream, options)
   return {
     start: async () => {
       try {

@@ -1,4 +1,4 @@
-import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
+import type { EmittedEvent, ServerProjections, ReadEmittedOptions } from '#store/projections'
 import type { RawEventLog, Json, RecordedEvent } from '#store'
 
 /**
@@ -57,7 +57,7 @@ export async function* readEmitted(
  * event has an entry, the start of the range is found immediately.
  */
 export const readEmittedFor = async (
-  read: Projections['readEmitted'],
+  read: ServerProjections['readEmitted'],
   stream: string,
   events: readonly Pick<RecordedEvent, 'revision'>[],
 ): Promise<readonly Json[]> => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError, type EventLog, type RecordedEvent } from '#store'
-import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
+import type { EmittedEvent, ServerProjections, ReadEmittedOptions } from '#store/projections'
 import { translateClientError } from '../../../src/eventstoredb/client-errors.js'
 import { parseEpochMarker, readEmitted, readEmittedFor } from '../../../src/eventstoredb/projections/read-emitted.js'
 import {
@@ -88,7 +88,7 @@ describe('reading projection output', () => {
     revision,
     position: 0n,
   })
-  const createEmittedReader = (storedEntries: RecordedEvent[], epoch: number | undefined): Projections['readEmitted'] => {
+  const createEmittedReader = (storedEntries: RecordedEvent[], epoch: number | undefined): ServerProjections['readEmitted'] => {
     const reader = {
       async *readStream(_: string, { direction = 'forwards', from, limit = Infinity }: Parameters<EventLog['readStream']>[1] = {}) {
         const forwards = direction === 'forwards'
