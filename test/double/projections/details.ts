@@ -22,7 +22,7 @@ export const toDetails = (
   details.setLastcheckpoint(position)
   // Like the server, report a progress of -1 before the first event.
   details.setProgress(progress.position === '' ? -1 : isCaughtUp ? 100 : (100 * progress.next) / log.records.length)
-  details.setPartitionscached(progress.partitions.size)
+  details.setPartitionscached(0)
   details.setEventsprocessedafterrestart(String(progress.handled))
   details.setCoreprocessingtime('0')
   details.setBufferedevents('0')

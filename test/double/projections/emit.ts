@@ -1,24 +1,21 @@
 import { randomUUID } from 'node:crypto'
-import { getInheritedMetadata } from './engine/inherited-metadata.js'
-import type { ResultEmission } from './engine/results.js'
-import { toJson } from './engine/state-json.js'
+import type { JsonObject } from '#store'
 import type { InMemoryLog } from '../log/log.js'
 import { viewStream } from '../log/read-log.js'
-import type { ProposedEvent } from '../log/record.js'
+import type { Emission } from './engine.js'
 import type { ProjectionInput } from './source.js'
 
 export interface Emitter {
   /** @throws Error if another writer has appended to a stream that this projection emits to */
-  write(cause: ProjectionInput, emissions: readonly ResultEmission[]): void
+  write(cause: ProjectionInput, emissions: readonly Emission[]): void
 }
 
-/** Encodes an emitted event. The server stores links as plain text instead of JSON. */
-const encodeBody = (log: InMemoryLog, { type, data, linkToLast }: ResultEmission): Pick<ProposedEvent, 'type' | 'data' | 'isJson'> => {
-  if (linkToLast !== undefined) {
-    return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
+/** Returns the metadata that an emitted event inherits from its cause: `$correlationId` as a string, if the cause has one. */
+const getInheritedMetadata = ({ $correlationId: correlationId }: JsonObject): JsonObject => {
+  if (correlationId === undefined || correlationId === null || correlationId === '') {
+    return {}
   }
-  const isLink = type === '$>' || type === '$@'
-  return { type, data: Buffer.from(isLink ? String(JSON.parse(data)) : data), isJson: !isLink }
+  return { $correlationId: typeof correlationId === 'string' ? correlationId : JSON.stringify(correlationId, null, 2) }
 }
 
 /**
@@ -57,13 +54,13 @@ export const createEmitter = (
 
   return {
     write: (cause, emissions) => {
-      for (const emission of emissions) {
-        const { stream, metadata, causeless } = emission
+      const { event, positionMetadata } = cause
+      const metadata = Buffer.from(
+        JSON.stringify({ $v, ...positionMetadata, ...getInheritedMetadata(event.metadata), $causedBy: event.id }),
+      )
+      for (const { stream, type, data } of emissions) {
         claimStream(stream)
-        const body = encodeBody(log, emission)
-        const causalMetadata = causeless ? {} : { ...getInheritedMetadata(cause.event.metadata), ...metadata, $causedBy: cause.event.id }
-        const encodedMetadata = Buffer.from(toJson('emitted metadata', { $v, ...cause.positionMetadata, ...causalMetadata }))
-        log.append(stream, [{ id: randomUUID(), ...body, metadata: encodedMetadata }], 'any')
+        log.append(stream, [{ id: randomUUID(), type, isJson: true, data: Buffer.from(data), metadata }], 'any')
         lastWrittenRevisions.set(stream, log.stream(stream).length - 1)
       }
     },

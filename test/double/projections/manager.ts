@@ -31,7 +31,7 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
       return
     }
     try {
-      projection.running = startProjection(log, projection.name, projection.id, projection.config, projection.progress)
+      projection.running = startProjection(log, projection.id, projection.config, projection.progress)
     } catch {
       projection.running = undefined
       projection.hasCompileError = true
@@ -63,9 +63,9 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
     const projection = projections.get(name)
     return projection ? (action(projection) ?? undefined) : 'NotFound'
   }
-  const compiles = ({ name, id, config }: ManagedProjection): boolean => {
+  const compiles = ({ id, config }: ManagedProjection): boolean => {
     try {
-      startProjection(log, name, id, config, createInitialProgress())
+      startProjection(log, id, config, createInitialProgress())
       return true
     } catch {
       return false
@@ -154,7 +154,7 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
     save: () => {
       const snapshots = [...projections.values()].map(({ progress, ...projection }) => ({
         ...projection,
-        progress: { ...progress, partitions: new Map(progress.partitions) },
+        progress: { ...progress },
       }))
       return () => {
         for (const { name, config, progress } of snapshots) {
@@ -177,7 +177,7 @@ export const createProjectionManager = (log: InMemoryLog, builtInProjections: re
 const getNextVersion = (log: InMemoryLog, name: string): number => log.stream(`$projections-${name}`).length
 
 const formatFaultReason = (name: string, error: unknown): string => {
-  const message = error instanceof Error ? error.message.replace(/ \(event \d+@.*\)$/s, '') : String(error)
+  const message = error instanceof Error ? error.message : String(error)
   if (!(error instanceof ProjectionFaultAtPosition) || message.startsWith("'emit'")) {
     return message
   }

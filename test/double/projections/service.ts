@@ -39,13 +39,13 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
         return createResponse()
       })
     }
-  /** Handles a query for a partition's state or result. It never responds if the projection's source does not compile. */
+  /** Handles a query for the state or result, which is always empty. It never responds if the projection's source does not compile. */
   const handleQuery = <Response>(
     call: { readonly metadata: ServerUnaryCall<unknown, unknown>['metadata']; getPeer(): string },
     callback: sendUnaryData<Response>,
     name: string,
     expected: string,
-    createResponse: (projection: ManagedProjection) => Response,
+    createResponse: () => Response,
   ) => {
     const projection = manager.all.get(name)
     if (projection?.hasCompileError || !isLeader(node)) {
@@ -56,7 +56,7 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
       if (!projection) {
         throw createRejectionFailure(expected, 'NotFound')
       }
-      return createResponse(projection)
+      return createResponse()
     })
   }
 
@@ -106,18 +106,17 @@ export const projectionsService = (node: ServerNode, manager: ProjectionManager)
     ),
     state: (call, callback) => {
       const options = call.request.getOptions()!
-      handleQuery(call, callback, options.getName(), 'ProjectionState', ({ progress }) => {
+      handleQuery(call, callback, options.getName(), 'ProjectionState', () => {
         const response = new projections.StateResp()
-        response.setState(toValue(progress.partitions.get(options.getPartition())?.state))
+        response.setState(struct.Value.fromJavaScript({}))
         return response
       })
     },
     result: (call, callback) => {
       const options = call.request.getOptions()!
-      handleQuery(call, callback, options.getName(), 'ProjectionResult', ({ progress }) => {
-        const partition = progress.partitions.get(options.getPartition())
+      handleQuery(call, callback, options.getName(), 'ProjectionResult', () => {
         const response = new projections.ResultResp()
-        response.setResult(toValue(partition?.result ?? partition?.state))
+        response.setResult(struct.Value.fromJavaScript({}))
         return response
       })
     },
@@ -163,6 +162,3 @@ const sendStatistics = async (
     },
   ).catch((error: unknown) => void call.emit('error', toGrpcFailure(error)))
 }
-
-const toValue = (json: string | null | undefined): InstanceType<typeof struct.Value> =>
-  struct.Value.fromJavaScript(json ? (JSON.parse(json) as Parameters<typeof struct.Value.fromJavaScript>[0]) : {})

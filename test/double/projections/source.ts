@@ -1,5 +1,4 @@
 import type { JsonObject, RecordedEvent } from '#store'
-import type { QuerySource } from './engine/query.js'
 import type { InMemoryLog } from '../log/log.js'
 import { resolveLink } from '../log/read-log.js'
 import type { LogRecord } from '../log/record.js'
@@ -7,24 +6,16 @@ import type { LogRecord } from '../log/record.js'
 /** An event to feed to a projection, with its position in the server's format. */
 export interface ProjectionInput {
   readonly event: RecordedEvent
-  /** For example, `$ce-room: 12` for a category or `C:1200/P:1200` for the whole log. */
+  /** For example, `$ce-room: 12`. */
   readonly position: string
-  /** The position metadata for events emitted in response to this one: either `$s`, or `$c` and `$p`. */
+  /** The position metadata for events emitted in response to this one. */
   readonly positionMetadata: JsonObject
 }
 
 /** Converts a log record to a projection's input. Returns undefined if the record is not JSON or is outside the projection's source. */
-export const toProjectionInput = (log: InMemoryLog, source: QuerySource, record: LogRecord): ProjectionInput | undefined => {
-  const { stream, revision, position } = record
-  if (source.kind === 'all') {
-    if (record.isScavenged || stream.startsWith('$') || record.type === '$>') {
-      return undefined
-    }
-    const commitPosition = Number(position)
-    return createInput(record, `C:${commitPosition}/P:${commitPosition}`, { $c: commitPosition, $p: commitPosition })
-  }
-  const sourceStreams = source.kind === 'streams' ? source.names : source.names.map((name) => `$ce-${name}`)
-  if (!sourceStreams.includes(stream)) {
+export const toProjectionInput = (log: InMemoryLog, category: string, record: LogRecord): ProjectionInput | undefined => {
+  const { stream, revision } = record
+  if (stream !== `$ce-${category}`) {
     return undefined
   }
   const { event } = resolveLink(log, record)

@@ -62,7 +62,7 @@ describe('a connection to a server with authentication and TLS', () => {
         () => 'done',
         (error: unknown) => (error as { type?: string }).type,
       )
-    await userClient.createProjection('mine', 'fromAll().when({ T: () => undefined })')
+    await userClient.createProjection('mine', "fromCategory('a').when({ T: () => undefined })")
     expect(await getOutcomeType(userClient.disableProjection('mine'))).toBe('done')
     expect(await getOutcomeType(userClient.deleteProjection('mine'))).toBe('access-denied')
     expect(await getOutcomeType(anonymousClient.getProjectionStatus('mine'))).toBe('access-denied')

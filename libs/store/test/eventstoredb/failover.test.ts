@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { checkDefinition } from '../../../../test/double/projections/engine/check-definition.js'
-import { type Projections } from '#store/projections'
+import { validateProjection, type Projections } from '#store/projections'
 import type { EventStore } from '#store'
 import { startCluster, type Cluster } from '../../../../test/double/index.js'
 import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../store-fixture.js'
@@ -18,7 +17,7 @@ describe('a client that is connected to a follower node', () => {
     cluster = await startCluster(3)
     const database = await openEventStoreDb({ connectionString: `${cluster.url}&nodePreference=follower` })
     store = database.store
-    projections = database.projections([definition], { check: checkDefinition })
+    projections = database.projections([definition], { check: validateProjection })
   })
   afterEach(async () => {
     await store.close()

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double } from '../../../../test/double/index.js'
-import { checkDefinition } from '../../../../test/double/projections/engine/check-definition.js'
+import { validateProjection } from '#store/projections'
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
 import { createCountingProjection } from './projections/workbench.js'
 
@@ -54,7 +54,7 @@ describe('the store, when the log ends with many events that are unrelated to ro
   })
 
   it('rebuilds a projection and reports its status without scanning the unrelated events', async () => {
-    const projections = database.projections([counter.definition], { check: checkDefinition })
+    const projections = database.projections([counter.definition], { check: validateProjection })
     await projections.start()
     const before = double.scannedRecordCount
     await projections.rebuild(counter.definition.name)

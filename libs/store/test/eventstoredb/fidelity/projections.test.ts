@@ -18,7 +18,7 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
   /** Creates a projection over a unique category, and deletes it when the test finishes. */
   const createProjection = async (buildSource: (category: string) => string, emitEnabled = true) => {
     const category = `proj${randomUUID().replaceAll('-', '')}`
-    const name = `${category}sum`
+    const name = `${category}echo`
     // Retry, because the server sometimes fails right after another projection was created or deleted.
     await vi.waitFor(() => raw.client.createProjection(name, buildSource(category), { emitEnabled }), waitOptions)
     onTestFinished(async () => {
@@ -27,27 +27,27 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
     })
     return { name, room: `${category}-1`, category }
   }
-  const buildSumSource = (category: string) =>
-    `fromCategory('${category}').foreachStream().when({
-      $init: () => ({ n: 0 }),
-      Counted: (s, e) => { s.n += e.data.n; emit('of-' + e.streamId, 'Summed', { n: s.n }, { own: 1 }) },
+  const buildEchoSource = (category: string) =>
+    `fromCategory('${category}').when({
+      Counted: (s, e) => { emit('of-' + e.streamId, 'Echoed', { n: e.data.n }) },
       Bad: () => { throw new Error('bang') },
     })`
+  const expectEmitted = (room: string, numbers: readonly number[]) =>
+    vi.waitFor(async () => expect((await raw.read(`of-${room}`)).map(({ event }) => event?.data.n)).toEqual(numbers), waitOptions)
 
-  it('updates the state asynchronously, and adds projection metadata to emitted events', async () => {
-    const { name, room, category } = await createProjection(buildSumSource)
+  it('emits events asynchronously, and adds projection metadata to them', async () => {
+    const { name, room, category } = await createProjection(buildEchoSource)
     await raw.append(room, [createClientEvent(1), createClientEvent(2)], NO_STREAM)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), waitOptions)
+    await expectEmitted(room, [1, 2])
     const emitted = await vi.waitFor(() => raw.read(`of-${room}`), waitOptions)
     const [cause] = await raw.read(room)
     expect(emitted.map(({ event }) => [event?.type, event?.data])).toEqual([
-      ['Summed', { n: 1 }],
-      ['Summed', { n: 3 }],
+      ['Echoed', { n: 1 }],
+      ['Echoed', { n: 2 }],
     ])
     expect(emitted[0]!.event!.metadata).toEqual({
       $v: expect.stringMatching(/^\d+:-1:0:4$/) as string,
       $s: { [`$ce-${category}`]: 0 },
-      own: 1,
       $causedBy: cause!.event!.id,
     })
     // The reported status lags behind the actual progress.
@@ -79,43 +79,41 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
     ]) {
       expect(await getOutcomeMessage(call())).toMatch(/^2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$/)
     }
-    const { name } = await createProjection(buildSumSource)
-    expect(await getOutcomeMessage(raw.client.createProjection(name, buildSumSource('x')))).toBe(
+    const { name } = await createProjection(buildEchoSource)
+    expect(await getOutcomeMessage(raw.client.createProjection(name, buildEchoSource('x')))).toBe(
       '2 UNKNOWN: Envelope callback expected Updated, received Conflict instead',
     )
   })
 
-  it('does not allow a running projection to be deleted, and keeps the state when a projection is disabled and re-enabled', async () => {
-    const { name, room } = await createProjection(buildSumSource)
+  it('does not allow a running projection to be deleted, and keeps the position when a projection is disabled and re-enabled', async () => {
+    const { name, room } = await createProjection(buildEchoSource)
     await raw.append(room, [createClientEvent(1)], NO_STREAM)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 }), waitOptions)
+    await expectEmitted(room, [1])
     expect(await getOutcomeMessage(raw.client.deleteProjection(name))).toMatch(/received OperationFailed instead$/)
     await raw.client.disableProjection(name)
     await vi.waitFor(async () => expect(await getStatus(name)).toBe('Stopped'), waitOptions)
     await raw.append(room, [createClientEvent(2)], 0n)
-    expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 })
+    await expectEmitted(room, [1])
     await raw.client.enableProjection(name)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), waitOptions)
+    await expectEmitted(room, [1, 2])
     await raw.client.abortProjection(name)
     await vi.waitFor(async () => expect(await getStatus(name)).toBe('Aborted/Stopped'), waitOptions)
   })
 
-  it('retains the state when the source is updated, and re-emits all events after a reset', async () => {
-    const { name, room, category } = await createProjection(buildSumSource)
+  it('retains the position when the source is updated, and re-emits all events after a reset', async () => {
+    const { name, room, category } = await createProjection(buildEchoSource)
     await raw.append(room, [createClientEvent(1), createClientEvent(2)], NO_STREAM)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), waitOptions)
-    await raw.client.updateProjection(name, buildSumSource(category).replace('s.n +=', 's.n += 10 *'), { emitEnabled: true })
+    await expectEmitted(room, [1, 2])
+    await raw.client.updateProjection(name, buildEchoSource(category).replace('e.data.n', '10 * e.data.n'), { emitEnabled: true })
     await raw.append(room, [createClientEvent(1)], 1n)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 13 }), waitOptions)
-    await vi.waitFor(async () => expect(await raw.read(`of-${room}`)).toHaveLength(3), waitOptions)
+    await expectEmitted(room, [1, 2, 10])
     await raw.client.resetProjection(name)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 40 }), waitOptions)
     await vi.waitFor(async () => {
       const emitted = await raw.read(`of-${room}`)
       expect(emitted.map(({ event }) => [event?.revision, event?.data])).toEqual([
         [3n, { n: 10 }],
-        [4n, { n: 30 }],
-        [5n, { n: 40 }],
+        [4n, { n: 20 }],
+        [5n, { n: 10 }],
       ])
       expect(emitted[0]!.event!.metadata).toMatchObject({ $v: expect.stringMatching(/^\d+:2:2:4$/) as string })
     }, waitOptions)
@@ -130,34 +128,20 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
   })
 
   it('reports the position and the error if a handler throws, and still returns the state', async () => {
-    const { name, room, category } = await createProjection(buildSumSource)
+    const { name, room, category } = await createProjection(buildEchoSource)
     await raw.append(room, [createClientEvent(5), { ...createClientEvent(0), type: 'Bad' }], NO_STREAM)
     await vi.waitFor(async () => expect(await getStatus(name)).toBe('Faulted (Enabled)'), waitOptions)
     const { stateReason } = await raw.client.getProjectionStatus(name)
     expect(stateReason).toContain(`Event Position: $ce-${category}: 1`)
     expect(stateReason).toMatch(/bang$/)
-    expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 5 })
+    expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({})
   })
 
   it('faults the projection if a handler calls emit() while emitting is disabled', async () => {
-    const { name, room } = await createProjection(buildSumSource, false)
+    const { name, room } = await createProjection(buildEchoSource, false)
     await raw.append(room, [createClientEvent(5)], NO_STREAM)
     await vi.waitFor(async () => expect(await getStatus(name)).toBe('Faulted (Enabled)'), waitOptions)
     expect((await raw.client.getProjectionStatus(name)).stateReason).toContain("'emit' is not allowed by the projection/configuration/mode")
-  })
-
-  it('writes one event to the result stream per state change', async () => {
-    const { name, category } = await createProjection(
-      (category) => `fromCategory('${category}').when({ $init: () => ({ n: 0 }), Counted: (s, e) => { s.n += e.data.n } }).outputState()`,
-      false,
-    )
-    await raw.append(`${category}-1`, [createClientEvent(1), createClientEvent(0), createClientEvent(2)], NO_STREAM)
-    await vi.waitFor(async () => expect(await raw.client.getProjectionResult(name)).toEqual({ n: 3 }), waitOptions)
-    const results = await vi.waitFor(() => raw.read(`$projections-${name}-result`), waitOptions)
-    expect(results.map(({ event }) => [event?.type, event?.data])).toEqual([
-      ['Result', { n: 1 }],
-      ['Result', { n: 3 }],
-    ])
   })
 
   it('accepts source code that does not compile, but returns no projection state until the code is fixed', async () => {
@@ -171,7 +155,7 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
     }, waitOptions)
     expect(await getOutcomeMessage(raw.client.listProjections())).toBe(statusOrError === handlerError ? handlerError : 'done')
     expect(await getOutcomeMessage(raw.client.getProjectionState(name, { deadline: 500 }))).toMatch(/^4 DEADLINE_EXCEEDED/)
-    await raw.client.updateProjection(name, 'fromAll().when({ Nothing: (s, e) => { s.n = 1 } })')
+    await raw.client.updateProjection(name, buildEchoSource('nothing'))
     await vi.waitFor(async () => expect(await getStatus(name)).toBe('Running'), waitOptions)
     const projections = await raw.client.listProjections()
     expect(projections.map(({ name }) => name)).toEqual(expect.arrayContaining([name, '$by_category', '$streams']))

@@ -90,9 +90,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     await appendCountedEvents(before, counter, 'a', 2)
     await appendCountedEvents(before, counter, 'b', 2)
     await expect.poll(() => readEmittedCounts(before, counter.stream('b')), pollOptions).toEqual([1, 2])
-    const secondVersion = counter.define(2, 'second', (source) =>
-      source.replace('state.n += 1', "state.n += 1; if (event.data.room === 'b') return"),
-    )
+    const secondVersion = counter.define(2, 'second', (source) => source.replace('emit(', "if (event.data.room !== 'b') emit("))
     const instances = await Promise.all([1, 2, 3, 4].map(() => workbench.openInstance(secondVersion)))
     await Promise.all(instances.map(({ projections }) => projections.start()))
     const after = instances[0]!

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError } from '#store'
-import { checkDefinition } from '../../../../../test/double/projections/engine/check-definition.js'
+import { validateProjection } from '#store/projections'
 import { startDouble, type DoubleOptions } from '../../../../../test/double/index.js'
 import { expectWithin } from '../../store-fixture.js'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
@@ -20,7 +20,7 @@ const openOnDouble = async (
     await store.close()
     await double.close()
   }
-  return { double, close, projectionManager: projections([createCountingProjection().definition], { check: checkDefinition }) }
+  return { double, close, projectionManager: projections([createCountingProjection().definition], { check: validateProjection }) }
 }
 
 describe('starting projections on a server that is not ready for them', () => {

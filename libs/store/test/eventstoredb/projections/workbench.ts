@@ -2,14 +2,13 @@ import { randomUUID } from 'node:crypto'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { afterEach } from 'vitest'
 import type { EventStore } from '#store'
-import { checkDefinition } from '../../../../../test/double/projections/engine/check-definition.js'
-import { type EmittedEvent, type ProjectionDefinition, type Projections } from '#store/projections'
+import { validateProjection, type EmittedEvent, type ProjectionDefinition, type ServerProjections } from '#store/projections'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
 export interface ProjectionTestInstance {
   readonly store: EventStore
-  readonly projections: Projections
+  readonly projections: ServerProjections
   readonly logMessages: string[]
 }
 
@@ -21,12 +20,10 @@ export const createCountingProjection = (version = 1, by = 'first', transformSou
     version,
     emits: true,
     source: transformSource(`
-      fromCategory('${tag}').foreachStream().when({
-        $init: () => ({ n: 0 }),
+      fromCategory('${tag}').when({
         Happened: (state, event) => {
-          state.n += 1
           if (event.data.broken) throw new Error('cannot count a broken one')
-          emit('counted${tag}-' + event.data.room, 'Counted', { n: state.n, by: '${by}' })
+          emit('counted${tag}-' + event.data.room, 'Counted', { n: event.sequenceNumber + 1, by: '${by}' })
         },
       })`),
   })
@@ -46,7 +43,11 @@ export const useProjectionWorkbench = (server: { readonly url: string }) => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
     resources.push(store)
     const logMessages: string[] = []
-    return { store, logMessages, projections: projections([definition], { check: checkDefinition, logger: collectMessages(logMessages) }) }
+    return {
+      store,
+      logMessages,
+      projections: projections([definition], { check: validateProjection, logger: collectMessages(logMessages) }),
+    }
   }
   return {
     openInstance,

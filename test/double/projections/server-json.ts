@@ -1,15 +1,13 @@
-import { ProjectionFault } from './fault.js'
-
 /**
- * Serializes a state or an emitted body as EventStoreDB does. `toJSON` is ignored, so a Date becomes `{}`, as does a boxed number.
+ * Serializes an emitted body as EventStoreDB does. `toJSON` is ignored, so a Date becomes `{}`, as does a boxed number.
  * -0 keeps its sign, a BigInt becomes a string, and a lone surrogate becomes U+FFFD. NaN and Infinity cause a fault.
  *
  * Functions and symbols also cause a fault here, because they cannot be restored from JSON. EventStoreDB faults on symbols too,
  * but serializes a function as its length and name.
  */
-export const toJson = (label: string, value: unknown): string => {
+export const toJson = (value: unknown): string => {
   const throwUnserializable = (description: string, key: string): never => {
-    throw new ProjectionFault(`${label} holds ${description}${key === '' ? '' : ` at ${key}`}`)
+    throw new Error(`The emitted body holds ${description}${key === '' ? '' : ` at ${key}`}`)
   }
   return JSON.stringify(value, function (this: Record<string, unknown>, key: string, property: unknown) {
     if (!key.isWellFormed()) {
@@ -55,15 +53,4 @@ const isSpecial = (value: object): boolean => {
 const copyOwnProperties = (value: object): object => {
   const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([name]) => name !== 'stack')
   return Object.fromEntries(descriptors.map(([name, { value: propertyValue }]) => [name, propertyValue as unknown]))
-}
-
-/** Serializes a state. Returns `null` for a null state, which EventStoreDB does not store. */
-export const stateToJson = (state: unknown): string | null => {
-  if (state === null || state === undefined) {
-    return null
-  }
-  if (typeof state === 'string') {
-    throw new ProjectionFault('a state that is a bare string does not survive: use an object')
-  }
-  return toJson('state', state)
 }
