@@ -28,7 +28,8 @@ services:
       PORT: '3000'
       DATA_DIR: /data
       API_KEYS_FILE: /run/secrets/api-keys.json
-      AUDIT_CHECKPOINT_SINK: ${AUDIT_CHECKPOINT_SINK:-${CHECKPOINT_DIR:-/checkpoints}}
+      # CONTAINER_SINK and CONTAINER_SINK_VOLUME are for .env files that were written for 0.3.0.
+      AUDIT_CHECKPOINT_SINK: ${CONTAINER_SINK:-${AUDIT_CHECKPOINT_SINK:-${CHECKPOINT_DIR:-/checkpoints}}}
       # The port is reachable only from this host, so a request from a private IP address comes from the proxy.
       TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
     secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
@@ -36,7 +37,7 @@ services:
     volumes:
       - data:/data
       # If the sink is a directory of the host, set CHECKPOINT_DIR to its absolute path. It has the same path in the container.
-      - ${CHECKPOINT_DIR:-checkpoints}:${CHECKPOINT_DIR:-/checkpoints}
+      - ${CHECKPOINT_DIR:-${CONTAINER_SINK_VOLUME:-checkpoints}}:${CHECKPOINT_DIR:-/checkpoints}
     healthcheck:
       test:
         [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]

@@ -45,6 +45,16 @@ describe('the production Compose file', () => {
     expect(mounts.filter(({ type }) => type === 'bind')).toEqual([])
   })
 
+  it.each([
+    [{ CONTAINER_SINK: 's3://bucket/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' }],
+    [{ CONTAINER_SINK: '/checkpoints/ledger', CONTAINER_SINK_VOLUME: '/mnt/shared' }],
+  ])('accepts the sink variables of 0.3.0: %o', (variables) => {
+    const { environment, mounts } = resolveCompose([], file, { ...documentedEnv, ...variables }).services['service']!
+
+    expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(variables.CONTAINER_SINK)
+    expect(mounts).toContainEqual(expect.objectContaining({ source: variables.CONTAINER_SINK_VOLUME, target: '/checkpoints' }))
+  })
+
   it('gives Prometheus the API key in PROMETHEUS_KEY_FILE', () => {
     const { mounts } = resolveCompose(['monitoring'], file, { ...documentedEnv, PROMETHEUS_KEY_FILE: '/srv/key' }).services['prometheus']!
 

@@ -69,8 +69,8 @@ const readComposeFile = (file: string, variables: ComposeVariables): RawCompose 
   const text = readFileSync(join(root, file), 'utf8')
   const substitute = (source: string): string =>
     source.replace(/\$\{(\w+):[-?]([^{}]*)\}/g, (_, name: string, fallback: string) => variables[name] ?? fallback)
-  // The second pass resolves variables whose default is another variable.
-  const substitutedText = substitute(substitute(text))
+  // A default can be another variable, and each pass resolves one level.
+  const substitutedText = substitute(substitute(substitute(text)))
   const { include = [], ...raw } = parse(substitutedText, { merge: true }) as RawCompose & { include?: string[] }
   const directory = join(root, dirname(file))
   const mainFile = { ...raw, configs: mapFiles(raw.configs, (path) => resolvePath(directory, path)) }
