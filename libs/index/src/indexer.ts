@@ -97,9 +97,6 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     }
   }
 
-  const selectUnwatched = (events: readonly RecordedEvent[]): readonly RecordedEvent[] =>
-    events.filter(({ stream }) => !watcher.isWatched(stream))
-
   const write = (folded: readonly VersionedRoomChange[], corrections: SkewCorrections, checkpoint?: RecordedEvent): void => {
     try {
       commit(folded, corrections, checkpoint)
@@ -149,8 +146,6 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const streams = [...firstRevisions]
       .filter(([stream, revision]) => revision === 0 || unindexedRoomIds.has(parseRoomStreamName(stream)))
       .map(([stream]) => stream)
-    // The on-air events come first, so that each broadcast is written only once.
-    await onAirWriter.load(selectUnwatched(events), end, isolateRoom)
     await writeFullRooms(streams, end)
     const last = events.at(-1)!
     write([], correctClockSkew(events), last.position === end ? last : undefined)
@@ -188,8 +183,6 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   /** Applies the events that are newer than the initial build. */
   const update = async (events: readonly RecordedEvent[]): Promise<void> => {
-    // Writing on-air events is idempotent, so it does not have to be in the same transaction as the checkpoint.
-    onAirWriter.write(selectUnwatched(events)).forEach(isolateRoom)
     const folded: VersionedRoomChange[] = []
     for (const [stream, streamEvents] of Map.groupBy(events, (event) => event.stream)) {
       if (watcher.isWatched(stream)) {
@@ -265,6 +258,8 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       // `store.last` returns undefined if all room streams were deleted.
       const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))?.position ?? -1n)
       watcher.reportForeignEvents(events)
+      // Writing on-air events is idempotent, so it does not have to be in the same transaction as the checkpoint.
+      onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream))).forEach(isolateRoom)
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {

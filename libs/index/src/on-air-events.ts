@@ -23,7 +23,6 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAir
 export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?, ?)')
   const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams VALUES (?, ?, ?)')
-  const selectHead = db.prepare('SELECT 1 FROM on_air_streams WHERE room_id = ?')
   const deleteHead = db.prepare('DELETE FROM on_air_streams WHERE room_id = ?')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
@@ -49,7 +48,6 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
     },
     /** Records the last event of the stream that was inserted. */
     saveHead: (roomId: string, { revision, position }: RecordedEvent): void => void saveHead.run(roomId, revision, String(position)),
-    hasRoom: (roomId: string): boolean => selectHead.get(roomId) !== undefined,
     readLife: (roomId: string, life: RoomLifeBounds): readonly OnAirEvent[] => {
       if (!mayHaveEvents) {
         return []

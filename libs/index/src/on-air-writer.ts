@@ -6,8 +6,6 @@ import type { BroadcastsWriter } from './broadcasts-writer.js'
 import { RoomIndexingError } from './room-change.js'
 import { isDatabaseFailure } from './row-writer.js'
 
-const eventsPerTransaction = 1_000
-
 export const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)
 
 const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
@@ -16,8 +14,6 @@ const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
 /** Copies on-air events into the index, and updates the broadcasts that they belong to. Other kinds of events are ignored. */
 export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>, broadcasts: BroadcastsWriter) => {
   const eventTable = broadcasts.onAirEvents
-  /** The streams that a failed `load` may have copied only in part. Its retry copies them again. */
-  const unfinishedStreams = new Set<string>()
 
   /** Returns the errors instead of throwing them, so that an event that cannot be indexed does not hold up the others. */
   const insert = (roomId: string, events: readonly RecordedEvent[], isWholeStream = false): readonly RoomIndexingError[] => {
@@ -62,44 +58,17 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
     })
   }
 
-  /** @returns an error for each event that could not be indexed */
-  const write = (events: readonly RecordedEvent[]): readonly RoomIndexingError[] => {
-    const eventsByRoom = Map.groupBy(events.filter(isOnAirEvent), ({ stream }) => parseOnAirStreamName(stream))
-    let errors: readonly RoomIndexingError[] = []
-    if (eventsByRoom.size > 0) {
-      inTransaction(db, () => {
-        errors = [...eventsByRoom].flatMap(([roomId, roomEvents]) => insert(roomId, roomEvents))
-      })
-    }
-    return errors
-  }
-
   return {
-    write,
-    /**
-     * Copies the whole streams of these events up to the log position `end`, except the streams that the index already has.
-     * @param onError Receives the errors of reads and of events that cannot be indexed. Copying continues unless it throws.
-     */
-    load: async (events: readonly RecordedEvent[], end: bigint, onError: (error: unknown) => void): Promise<void> => {
-      const pending: RecordedEvent[] = []
-      const copyStream = async (stream: string): Promise<void> => {
-        for await (const event of store.readStream(stream)) {
-          if (event.position > end) {
-            return
-          }
-          if (pending.push(event) === eventsPerTransaction) {
-            write(pending.splice(0)).forEach(onError)
-          }
-        }
+    /** @returns an error for each event that could not be indexed */
+    write: (events: readonly RecordedEvent[]): readonly RoomIndexingError[] => {
+      const eventsByRoom = Map.groupBy(events.filter(isOnAirEvent), ({ stream }) => parseOnAirStreamName(stream))
+      let errors: readonly RoomIndexingError[] = []
+      if (eventsByRoom.size > 0) {
+        inTransaction(db, () => {
+          errors = [...eventsByRoom].flatMap(([roomId, roomEvents]) => insert(roomId, roomEvents))
+        })
       }
-      for (const stream of new Set(events.filter(isOnAirEvent).map((event) => event.stream))) {
-        if (unfinishedStreams.has(stream) || !eventTable.hasRoom(parseOnAirStreamName(stream))) {
-          unfinishedStreams.add(stream)
-          await copyStream(stream).catch(onError)
-        }
-      }
-      write(pending).forEach(onError)
-      unfinishedStreams.clear()
+      return errors
     },
     remove,
     /**

@@ -40,33 +40,6 @@ describe('the room index of an old ledger', () => {
     expect(db.prepare('SELECT count(on_air) AS count FROM broadcast_figures').get()).toEqual({ count: 40 })
   })
 
-  it('writes each broadcast once if the room and its seats first appear in the same batch', async () => {
-    const store = await createReusedRoom(40)
-    const db = createReadModelFile(':memory:', roomIndexSchema)
-    const indexer = createIndexer(db, { store, file: ':memory:' })
-    const events = await Array.fromAsync(store.readAll())
-    await indexer.writeBatch(events.slice(0, 2))
-    await indexer.writeBatch(events.slice(2))
-    expect(db.prepare('SELECT max(change) AS writes, count(on_air) AS onAir FROM broadcast_figures').get()).toEqual({
-      writes: 40,
-      onAir: 40,
-    })
-  })
-
-  it('copies the rest of an on-air stream after its read has failed during a rebuild', async () => {
-    const store = await createReusedRoom(1_010)
-    const db = createReadModelFile(':memory:', roomIndexSchema)
-    const indexer = createIndexer(db, { store, file: ':memory:' })
-    const events = await Array.fromAsync(store.readAll())
-    vi.spyOn(store, 'readStream').mockImplementationOnce(async function* () {
-      yield* events.filter(({ stream, revision }) => stream === 'onAir-show' && revision < 1_005)
-      throw new Error('unavailable')
-    })
-    await expect(indexer.writeBatch(events)).rejects.toThrow('unavailable')
-    await indexer.writeBatch(events)
-    expect(db.prepare('SELECT count(on_air) AS count FROM broadcast_figures').get()).toEqual({ count: 1_010 })
-  })
-
   it('does not grow when a room is rewritten repeatedly', async () => {
     const { db, indexer } = await buildIndex(await createReusedRoom(5))
     const store = createMemoryStore()
