@@ -141,7 +141,12 @@ export const createRoomStateBuilder = (
     /** Caches the states of rooms. Call this after their rows are committed. */
     cache: (folded: readonly Pick<VersionedRoomChange, 'stream' | 'state' | 'revision'>[]): void => {
       for (const { stream, state, revision } of folded) {
-        cachedRooms.set(stream, { state, revision })
+        // A room ID that was used once may never return, and a room without a snapshot is cheap to load if it does.
+        if (state.life?.status === 'destroyed' && state.life.life === 1 && !state.snapshot) {
+          cachedRooms.delete(stream)
+        } else {
+          cachedRooms.set(stream, { state, revision })
+        }
       }
     },
   }
