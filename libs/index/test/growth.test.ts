@@ -56,6 +56,14 @@ describe('the room index of an old ledger', () => {
     expect(steps.filter(({ detail }) => detail.startsWith('SCAN'))).toEqual([])
   })
 
+  it('leaves no row of a removed room', async () => {
+    const { db, indexer } = await buildIndex(await createReusedRoom(2))
+    indexer.remove!(['room-show', 'onAir-show'])
+    const tables = db.prepare("SELECT t.name FROM pragma_table_list t, pragma_table_info(t.name) c WHERE c.name = 'room_id'").all()
+    expect(tables).toContainEqual({ name: 'named_owners' })
+    expect(tables.filter(({ name }) => db.prepare(`SELECT 1 FROM ${name} WHERE room_id = 'show'`).get())).toEqual([])
+  })
+
   it('keeps listing a room while it is reindexed, and then invalidates only that room', async () => {
     const store = await createReusedRoom(2)
     const roomIndex = await startTestIndex(store)
