@@ -153,7 +153,8 @@ export const rewriteCursor = (value: string, transform: (plaintext: string) => s
 export const maskEventIdsInCursor = (plaintext: string): string => plaintext.replace(/^[\da-f]{16}(?=\d{1,15}@)/, '-'.repeat(16))
 
 const decryptWithAnyCipher = (cursor: string): { plaintext: string; encrypt: CursorCipher['encrypt'] } | undefined => {
-  for (const { decrypt, encrypt } of ciphersBySecret.values()) {
+  // A failed decryption is slow, and the newest ledger is the most likely to match.
+  for (const { decrypt, encrypt } of [...ciphersBySecret.values()].toReversed()) {
     const plaintext = decrypt(cursor)
     if (plaintext !== undefined) {
       return { plaintext, encrypt }

@@ -7,6 +7,9 @@ import { exportJWK, exportPKCS8, exportSPKI, generateKeyPair, importPKCS8, SignJ
 
 type Algorithm = 'RS256' | 'ES256' | 'EdDSA'
 
+/** Generating an RSA key is slow, so all issuers share one. */
+const rsaKeyPair = await generateKeyPair('RS256', { extractable: true })
+
 /** The client registration that users sign in through. */
 export const oidcClientEnv = { OIDC_CLIENT_ID: 'console', OIDC_CLIENT_SECRET: 'the-secret-of-the-console' }
 
@@ -25,11 +28,11 @@ const isClientAuthenticated = (method: string, form: URLSearchParams, authorizat
 
 /** Starts a fake OpenID Connect issuer with a discovery document, a key set, and the authorization code flow. */
 export const startIssuer = async () => {
-  const keyPairs = new Map(
-    await Promise.all(
-      (['RS256', 'ES256', 'EdDSA'] as const).map(async (alg) => [alg, await generateKeyPair(alg, { extractable: true })] as const),
-    ),
-  )
+  const keyPairs = new Map<Algorithm, typeof rsaKeyPair>([
+    ['RS256', rsaKeyPair],
+    ['ES256', await generateKeyPair('ES256', { extractable: true })],
+    ['EdDSA', await generateKeyPair('EdDSA', { extractable: true })],
+  ])
   const exportPublicJwk = async (kid: string, alg: Algorithm) => ({
     ...(await exportJWK(keyPairs.get(alg)!.publicKey)),
     kid,
