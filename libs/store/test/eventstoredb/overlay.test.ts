@@ -26,3 +26,21 @@ it('extends a filter by the categories that store its moved events', () => {
   expect(overlay.toServerPrefixes(['room-'])).toEqual(['room-'])
   expect(overlay.toServerPrefixes(['callbackKept-'])).toEqual(['callbackKept-'])
 })
+
+it('returns each replacement unchanged, and recognizes an event that was read before a later rewrite', () => {
+  const overlay = createRewriteOverlay()
+  const read = (position: number) => overlay.apply({ stream: 'room-a', revision: position, position: BigInt(position), metadata: {} })
+  const rewrite = (...names: string[]): void => {
+    const events = names.map((name, n) => ({ position: String(n), idBefore: 'a', id: 'b', type: 'Named', data: { name }, metadata: {} }))
+    overlay.addChunk({ position: 10n, data: { rewritingId: names[0], events, streams: ['room-a'] } })
+  }
+  const names = ['直播间 🎤', 'half \ud83c', 'plain']
+  const original = read(0)
+
+  rewrite(...names)
+  const rewritten = [0, 1, 2].map(read)
+  rewrite('again')
+
+  expect(rewritten.map(({ data }) => data.name)).toEqual(names)
+  expect([original, ...rewritten, read(0)].map(overlay.isCurrent)).toEqual([false, false, true, true, true])
+})

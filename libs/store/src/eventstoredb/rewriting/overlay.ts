@@ -1,13 +1,6 @@
 import { mapWithoutBlocking } from '#async'
-import {
-  chunkForAppend,
-  getStreamPrefix,
-  type EventToAppend,
-  type JsonObject,
-  type RecordedEvent,
-  type RewriteSummary,
-  type EventReplacement,
-} from '#store'
+import { chunkForAppend, getStreamPrefix, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
+import { packReplacements, unpackReplacement, type PackedReplacement, type StoredReplacement } from './packed-replacements.js'
 
 /**
  * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
@@ -31,14 +24,7 @@ type StreamMove = { readonly from: string; readonly to: string; readonly end: nu
 /** A rewrite, or one part of a rewrite, as it is stored. A large rewrite is split into several chunks, which are appended separately. */
 type RewriteChunk = {
   readonly rewritingId: string
-  readonly events: readonly {
-    readonly position: string
-    readonly idBefore: string
-    readonly id: string
-    readonly type: string
-    readonly data: JsonObject
-    readonly metadata: JsonObject
-  }[]
+  readonly events: readonly StoredReplacement[]
   /** Only the last chunk lists the affected streams. The rewrite takes effect when that chunk is stored. */
   readonly streams?: readonly string[]
   readonly moved?: readonly StreamMove[]
@@ -98,8 +84,10 @@ const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
  */
 export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) => void) => {
   /** Buffers the events of each rewrite until its last chunk has been read. Keyed by rewrite ID. */
-  const incompleteRewrites = new Map<string, RewriteChunk['events'][]>()
-  const replacementsByPosition = new Map<bigint, EventToAppend>()
+  const incompleteRewrites = new Map<string, (readonly PackedReplacement[])[]>()
+  const replacementsByPosition = new Map<bigint, PackedReplacement>()
+  /** The replacement from which `apply` made each metadata object. */
+  const replacementsByMetadata = new WeakMap<JsonObject, PackedReplacement>()
   /** Maps a logical stream (the name that readers see) to its segments. Lists only streams that events were moved into or out of. */
   const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
   /** The segments of moved streams, keyed by the name of the stream that physically stores them on the server. */
@@ -107,7 +95,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
   /** Maps the category prefix of logical streams to the category prefixes of the server streams that store their moved events. */
   const serverCategories = new Map<string, Set<string>>()
   const rewrittenStreams = new Set<string>()
-  const rewrites: { readonly position: bigint; readonly streams: readonly string[]; readonly events: RewriteChunk['events'] }[] = []
+  const rewrites: { readonly position: bigint; readonly streams: readonly string[]; readonly events: readonly PackedReplacement[] }[] = []
 
   const getSegments = (stream: string): readonly StreamSegment[] =>
     segmentsByLogicalStream.get(stream) ?? [{ stream, logicalStream: stream, first: 0, end: Infinity, shift: 0 }]
@@ -159,14 +147,19 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
 
     /** Returns true if the event is still the latest version, which means that it has not been rewritten since it was read. */
     isCurrent: ({ position, metadata }: RecordedEvent): boolean =>
-      (replacementsByPosition.get(position)?.metadata ?? metadata) === metadata,
+      !replacementsByPosition.has(position) || replacementsByPosition.get(position) === replacementsByMetadata.get(metadata),
 
     /** Returns a server event with all rewrites applied. */
     apply: (event: RecordedEvent): RecordedEvent => {
       const { stream, revision, position } = event
       const segment = segmentsByServerStream.get(stream)?.find(({ first, end }) => revision >= first && revision < end)
       const location = segment && { stream: segment.logicalStream, revision: revision + segment.shift }
-      const { id, type, data, metadata } = replacementsByPosition.get(position) ?? event
+      const replacement = replacementsByPosition.get(position)
+      if (!replacement) {
+        return { ...event, ...location }
+      }
+      const { id, type, data, metadata } = unpackReplacement(replacement)
+      replacementsByMetadata.set(metadata, replacement)
       return { ...event, ...location, id, type, data, metadata }
     },
 
@@ -181,8 +174,11 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       const events = relevant.flatMap((rewrite) => rewrite.events)
       return {
         streams: [...new Set(relevant.flatMap(({ streams }) => streams))],
-        ids: events.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const),
-        positions: events.map(({ position }) => BigInt(position)),
+        ids: events.flatMap((event) => {
+          const { idBefore, id } = unpackReplacement(event)
+          return idBefore === id ? [] : [[idBefore, id] as const]
+        }),
+        positions: events.map(({ position }) => position),
       }
     },
 
@@ -190,7 +186,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
     addChunk: ({ data, position }: RecordedEvent): void => {
       const { rewritingId, events, streams, moved = [] } = data as unknown as RewriteChunk
       const chunks = incompleteRewrites.get(rewritingId) ?? []
-      chunks.push(events)
+      chunks.push(packReplacements(events))
       incompleteRewrites.set(rewritingId, chunks)
       if (!streams) {
         return
@@ -198,7 +194,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       incompleteRewrites.delete(rewritingId)
       const allEvents = chunks.flat()
       for (const event of allEvents) {
-        replacementsByPosition.set(BigInt(event.position), event)
+        replacementsByPosition.set(event.position, event)
       }
       for (const move of moved) {
         applyMove(move)
