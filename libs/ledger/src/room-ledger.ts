@@ -30,6 +30,7 @@ import { readCallbackValues } from './stored-events/stored-callback.js'
  * nearly twice as long if its room is not cached.
  */
 const maxCachedItems = 100_000
+const maxEventsInShortRoom = 64
 
 /** Called when a new room event confirms an operation. */
 export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
@@ -189,6 +190,9 @@ export const createRoomLedger = (
         noteWrittenPosition(position)
         changes.emit(stream)
         reportConfirmations(state, appended)
+        if (isProbablyFinished(state)) {
+          rooms.evict(stream)
+        }
       }
       return { result, state, appended, position: encodeRoomPosition(roomId, revision) }
     },
@@ -202,6 +206,13 @@ export const createRoomLedger = (
 export type RoomLedger = ReturnType<typeof createRoomLedger>
 
 const isCompacted = (room: RoomState): boolean => room.snapshot !== undefined
+
+/**
+ * True for a destroyed room whose ID was used only once, and which is cheap to load again. If each broadcast has a new ID, such rooms would
+ * otherwise fill the cache.
+ */
+const isProbablyFinished = (room: RoomState): boolean =>
+  room.life?.status === 'destroyed' && room.life.life === 1 && room.factRevision < maxEventsInShortRoom
 
 /** Checks the room's current state, which may come from a stored snapshot, against the timeline that was just built from its stream. */
 const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimeline): Promise<boolean> => {

@@ -112,6 +112,11 @@ export class AggregateStore<State> {
     return this.#loader.loadFullForQuery(stream)
   }
 
+  /** Frees the cached state of a stream that is unlikely to be needed soon. */
+  evict(stream: string): void {
+    this.#cache.delete(stream)
+  }
+
   /**
    * Runs a command: calls `decide` with the stream's current state and appends the resulting events.
    *
