@@ -9,7 +9,7 @@ const entries = [
   'apps/service/src/startup/run',
   'apps/service/src/infrastructure/read-side/thread',
   'apps/sandbox/src/main',
-  'libs/store/src/sqlite/copy-file',
+  'libs/store/src/sqlite-file/copy-file',
   'libs/store/src/sqlite/integrity',
   'test/support/network-guard',
 ]

@@ -12,7 +12,7 @@ import {
   type RecordedEvent,
   type RewriteSummary,
 } from '#store'
-import { assertFreeSpace, isSqliteCorruptionError, measureUsedBytes } from '#store/sqlite-file'
+import { assertFreeSpace, isSqliteCorruptionError, measureUsedBytes, syncDatabaseDuring } from '#store/sqlite-file'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { forgetCheckpointStream, readLogCheckpoint } from './log-checkpoint.js'
@@ -320,11 +320,13 @@ export const openProjector = async (
       await withFollowingPaused(async () => {
         // VACUUM writes the content twice: to a temporary file, and from there to the write-ahead log.
         assertFreeSpace(options.file, 2 * measureUsedBytes(file.db))
-        file.db.exec('VACUUM')
-        // The write-ahead log can be truncated only when no reader is using it.
-        while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
-          await sleep(20)
-        }
+        await syncDatabaseDuring(options.file, async () => {
+          file.db.exec('VACUUM')
+          // The write-ahead log can be truncated only when no reader is using it.
+          while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
+            await sleep(20)
+          }
+        })
       })
     },
   }

@@ -20,6 +20,9 @@ export interface CallbackReceiverDeps
   readonly onPresenceError?: (error: unknown) => void
 }
 
+/** How long after a rewrite the busy rooms may still have to be loaded again. */
+const reloadPeriodMs = 5_000
+
 /**
  * The callback pipeline. Live, imported, replayed, and drained callbacks all pass through `record`. The methods resolve once the events
  * are durable. After a `StoreUnavailableError`, a callback may or may not have been recorded, and it is safe to record it again.
@@ -34,6 +37,8 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     record: (reports) => writer.write(reports.map(toOnAirWrite)),
     onError: (error) => deps.onPresenceError?.(error),
   })
+  let reloadsEndAt = -Infinity
+  deps.store.invalidation.subscribe(() => (reloadsEndAt = performance.now() + reloadPeriodMs))
   const parse = (incoming: IncomingCallback): ParsedCallback => parseCallback(deps.read, incoming, deps.now())
 
   /**
@@ -129,11 +134,12 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     onAirStreams: streams,
 
     /**
-     * Returns true while maintenance can delay an append to SQLite by seconds: an erasure has locked a stream, or the room index is catching
-     * up, so that long rooms must be loaded without a snapshot.
+     * Returns true while maintenance can delay an append to SQLite by seconds: an erasure has locked a stream, or long rooms must be
+     * loaded without a snapshot, because they were just rewritten or the room index is catching up.
      */
     isInMaintenance: (): boolean =>
-      deps.store.engine === 'sqlite' && (deps.store.hasLockedStreams?.() === true || deps.roomIndex?.status().caughtUp === false),
+      deps.store.engine === 'sqlite' &&
+      (deps.store.hasLockedStreams?.() === true || performance.now() < reloadsEndAt || deps.roomIndex?.status().caughtUp === false),
 
     /** Sets the function to call when a callback leaves a room in a state that should be checked with the vendor. */
     onUncertainRoom: (listener: (roomId: string) => void): void => {

@@ -44,8 +44,8 @@ const tickMs = 50
  */
 const storeTimeout = { ms: 1_000, ticks: 7 }
 /**
- * Replaces `storeTimeout` during an erasure or an index rebuild, when an append to one room can take seconds. It applies to every room,
- * because other callbacks may be queued behind the slow one.
+ * Replaces `storeTimeout` during an erasure, retention, or an index rebuild, when an append to one room can take seconds. It applies to
+ * every room, because other callbacks may be queued behind the slow one.
  */
 const maintenanceTimeout = { ms: 200, ticks: 3 }
 /** How much longer to wait for the store if the inbox cannot help. The vendor waits 2 s in total. */

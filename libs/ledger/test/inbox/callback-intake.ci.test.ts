@@ -63,15 +63,18 @@ describe('the callback intake', () => {
   })
 
   it.each([
-    ['is catching up', false, 'inbox'],
-    ['has caught up', true, 'recorded'],
-  ])('limits the wait for SQLite to 200 ms only during a rebuild (the room index %s)', async (_state, caughtUp, kind) => {
+    ['the room index is catching up', false, 6_000, 'inbox'],
+    ['a room was just rewritten', true, 1_000, 'inbox'],
+    ['the room index has caught up', true, 6_000, 'recorded'],
+  ])('limits the wait for SQLite to 200 ms only during maintenance (%s)', async (_state, caughtUp, msSinceRewrite, kind) => {
     const store = withRawView(await openSqliteEventStore(join(createDataDir(), 'store.db')))
     onTestFinished(() => store.close())
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
     const { send, start, intake } = openIntake(createDataDir())
     start(store, { recordOnAir: false, roomIndex: { status: () => ({ caughtUp }) } })
+    store.invalidation.invalidate(['room-a'])
+    vi.advanceTimersByTime(msSinceRewrite)
 
     const receipt = send(create('a'))
     vi.advanceTimersByTime(250)

@@ -180,16 +180,23 @@ const openDatabase = (path: string): DatabaseSync => {
 /** Checkpoints and empties the write-ahead log. Returns false if another connection has a transaction open. */
 const truncateWriteAheadLog = (db: DatabaseSync): boolean => db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] === 0
 
-/** Adds the events that were appended after the copy was made. */
-const copyNewEvents = (db: DatabaseSync, copyPath: string): void => {
+/**
+ * Adds the events that were appended after the copy was made, and returns their number.
+ * @param limit Default: no limit.
+ */
+export const copyNewEvents = (db: DatabaseSync, copyPath: string, limit = -1): number => {
   db.prepare('ATTACH ? AS copy').run(copyPath)
   try {
     const columns = 'position, stream, revision, id, type, data, metadata, checksum'
-    db.exec(
-      `INSERT INTO copy.events (${columns}) SELECT ${columns} FROM main.events WHERE position > (SELECT coalesce(max(position), 0) FROM copy.events)`,
-    )
+    const { changes } = db
+      .prepare(
+        `INSERT INTO copy.events (${columns}) SELECT ${columns} FROM main.events
+         WHERE position > (SELECT coalesce(max(position), 0) FROM copy.events) ORDER BY position LIMIT ?`,
+      )
+      .run(limit)
     // One of those events may have raised the format.
     db.exec(`PRAGMA copy.user_version = ${queryStoreFormat(db)}`)
+    return Number(changes)
   } finally {
     db.exec('DETACH copy')
   }

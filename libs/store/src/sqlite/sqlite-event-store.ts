@@ -5,14 +5,13 @@ import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
 import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type RawEventStore, type EventReplacement } from '#store'
-import { assertFreeSpace, measureUsedBytes } from '#store/sqlite-file'
+import { assertFreeSpace, createCompactedCopy, measureUsedBytes } from '#store/sqlite-file'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { retryWhileBusy, withoutBusyWait } from './busy-wait.js'
-import { createCompactedCopy } from './copy-file.js'
 import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
 import { createFileIdentityCheck } from './detect-loss.js'
 import { assertDiskHasSpace } from './disk-space.js'
-import { openStoreFile, type StoreFile } from './open-file.js'
+import { copyNewEvents, openStoreFile, type StoreFile } from './open-file.js'
 import { openCommitChannel, eventsRewrittenMessage } from './open-log.js'
 import { createSqliteLogReader, wrapReaderWithErrorHandling } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
@@ -61,6 +60,8 @@ const notificationDelay = { initialMs: 20, maxMs: 100 }
 const replaceRetryDelay = { initialMs: 50, maxMs: 1_000 }
 /** How long compaction tries to replace the file. After that, it discards its copy and waits until the file is no longer in use. */
 const replaceTimeoutMs = 3_000
+/** The page size for the events that a compacted copy has missed. It exceeds a commit's limit, so that the copy catches up under load. */
+const eventsPerCopyPage = 1_000
 const blockedWarningIntervalMs = 60_000
 
 export const createSqliteEventStore = (
@@ -193,6 +194,10 @@ export const createSqliteEventStore = (
     const copyPath = `${path}-new`
     try {
       await createCompactedCopy(path, copyPath, closing.signal)
+      do {
+        await yieldToEventLoop()
+        assertOpen()
+      } while (copyNewEvents(file.db, copyPath, eventsPerCopyPage) === eventsPerCopyPage)
       return await replaceFileWhenIdle(copyPath)
     } finally {
       rmSync(copyPath, { force: true })

@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite'
-import { createCompactedCopy } from './copy-file.js'
+import { createCompactedCopy } from '#store/sqlite-file'
 import { readLastPositionFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { readStoreFormat } from './inspect-file.js'

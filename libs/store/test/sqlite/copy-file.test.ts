@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { syncWhileWriting } from '../../src/sqlite/copy-file.js'
+import { syncWhileWriting } from '../../src/sqlite-file/copy-file.js'
 
 it('syncs a copy while it is being written, and again after the last write', async () => {
   const writing = Promise.withResolvers<void>()

@@ -5,8 +5,9 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { createCompactedCopy } from '#store/sqlite-file'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
-import { openStoreFile } from '../../src/sqlite/open-file.js'
+import { copyNewEvents, openStoreFile } from '../../src/sqlite/open-file.js'
 import { checkIntegrity } from '../../src/sqlite/integrity.js'
 import { appendOk, collect, numberedEvents } from '../store-fixture.js'
 import { createFilledStore } from './filled-store.js'
@@ -26,6 +27,24 @@ describe('replacing the database file while other threads use it', () => {
       await pause(0)
     } while (!file.replaceWith(copy))
     expect(onChecked).toHaveBeenCalledWith(undefined)
+  })
+
+  it('adds the events that a copy has missed in pages, and the rest during the replacement', async () => {
+    const path = await createFilledStore()
+    const copy = `${path}-copy`
+    const store = await openSqliteEventStore(path)
+    await createCompactedCopy(path, copy, new AbortController().signal)
+    await appendOk(store, 'room-new', numberedEvents(25))
+    await store.close()
+    const file = await openStoreFile(path, { maxInlineBytes: Infinity, waitMs: 600_000 })
+    onTestFinished(() => file.close(true))
+    const readRows = () => file.db.prepare('SELECT * FROM events').all()
+    const rows = readRows()
+
+    expect([copyNewEvents(file.db, copy, 10), copyNewEvents(file.db, copy, 10)]).toEqual([10, 10])
+    expect(file.replaceWith(copy)).toBe(true)
+
+    expect(readRows()).toEqual(rows)
   })
 
   it('makes the integrity check throw an error rather than report corruption if the file is locked or missing', async () => {

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { open, rm, type FileHandle } from 'node:fs/promises'
+import { open, rm, stat, type FileHandle } from 'node:fs/promises'
 import { DatabaseSync } from 'node:sqlite'
+import { finished } from 'node:stream/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
@@ -9,7 +10,11 @@ import { fileURLToPath } from 'node:url'
 
 const scriptPath = fileURLToPath(new URL(import.meta.url))
 const copyCommand = 'copy-content'
+const syncCommand = 'sync-content'
 const syncIntervalMs = 50
+/** A smaller database is synced quickly enough in one step. */
+const minBytesForSteps = 32 * 1024 * 1024
+const scriptArguments = ['--disable-warning=ExperimentalWarning', scriptPath]
 
 /**
  * Copies the current content of a SQLite file, without any remnants of deleted data. `VACUUM INTO` reads a snapshot while writes
@@ -42,8 +47,29 @@ export const syncWhileWriting = async (file: Pick<FileHandle, 'sync'>, writing: 
   }
 }
 
+/**
+ * Runs a task that rewrites an open database, and syncs the database and its write-ahead log in small steps meanwhile. SQLite still makes
+ * its own syncs, so a failure of these steps is ignored.
+ *
+ * The steps run in a child process, because the task blocks its thread, and because closing the file in this process would release
+ * SQLite's locks on it.
+ */
+export const syncDatabaseDuring = async (path: string, task: () => Promise<void>): Promise<void> => {
+  if ((await stat(path)).size < minBytesForSteps) {
+    return task()
+  }
+  const child = spawn(process.execPath, [...scriptArguments, syncCommand, path], { stdio: ['pipe', 'ignore', 'ignore'] })
+  const exit = once(child, 'close').catch(() => undefined)
+  try {
+    await task()
+  } finally {
+    child.stdin?.destroy()
+    await exit
+  }
+}
+
 const copyInChildProcess = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', scriptPath, copyCommand, from, to], {
+  const child = spawn(process.execPath, [...scriptArguments, copyCommand, from, to], {
     stdio: ['ignore', 'ignore', 'pipe'],
   })
   const killChild = (): boolean => child.kill('SIGKILL')
@@ -65,7 +91,20 @@ const vacuumInto = (from: string, to: string): void => {
   db.prepare('VACUUM INTO ?').run(to)
 }
 
+/** The input also ends if the parent process is killed. */
+const syncUntilInputEnds = async (path: string): Promise<void> => {
+  const inputEnd = finished(process.stdin.resume())
+  await Promise.all(
+    [path, `${path}-wal`].map(async (name) => {
+      await using file = await open(name, 'r+')
+      await syncWhileWriting(file, inputEnd)
+    }),
+  )
+}
+
 const [, , command, from, to] = process.argv
 if (command === copyCommand && from && to) {
   vacuumInto(from, to)
+} else if (command === syncCommand && from) {
+  void syncUntilInputEnds(from)
 }
