@@ -1,4 +1,4 @@
-import { cp, mkdtemp, open } from 'node:fs/promises'
+import { cp, glob, mkdtemp, open } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { startChild, type BenchProcess } from './child.js'
 import { startGenerator, type Generator } from './generator/index.js'
@@ -72,8 +72,10 @@ export const createBench = ({ directory, ledgers, isQuick, rounds, events, relea
         // Preserve timestamps, because the service treats a file with a different modification time as altered.
         await cp(original, copy, { recursive: true, preserveTimestamps: true })
         // Otherwise, the service's first sync would wait for the whole copy to reach the disk.
-        await using storeFile = await open(join(copy, 'room-ledger.db'), 'r+')
-        await storeFile.sync()
+        for await (const path of glob(join(copy, '**/*.db'))) {
+          await using file = await open(path, 'r+')
+          await file.sync()
+        }
         return copy
       },
       seconds: isQuick ? 1 : 3,

@@ -18,6 +18,7 @@ import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureLongHistories } from './past.js'
 import { measureReads } from './reads.js'
 import { measureRebuild } from './rebuild.js'
+import { measureAgedErasure, measureAgedRetention } from './rewrites.js'
 import { measureScale } from './scale.js'
 import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
@@ -48,6 +49,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   reads: measureReads,
   scale: measureScale,
   growth: measureGrowth,
+  'aged-erasure': measureAgedErasure,
+  'aged-retention': measureAgedRetention,
   gifts: measureGifts,
   'many-rooms': measureManyRooms,
   'eventstore-size': measureEventStoreSize,
