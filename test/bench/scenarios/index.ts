@@ -16,6 +16,7 @@ import { measureForwarding } from './forwards.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
 import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureLongHistories } from './past.js'
+import { measureReadModels } from './read-models.js'
 import { measureReads } from './reads.js'
 import { measureRebuild } from './rebuild.js'
 import { measureAgedErasure, measureAgedRetention } from './rewrites.js'
@@ -45,6 +46,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'busy-room-eventstore': measureBusyRoomsOnEventStore,
   'cache-misses': measureCacheMisses,
   rebuild: measureRebuild,
+  'read-models': measureReadModels,
   start: measureStartup,
   reads: measureReads,
   scale: measureScale,
