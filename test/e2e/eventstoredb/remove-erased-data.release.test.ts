@@ -14,6 +14,7 @@ import { buildTestSettings, createApiCaller, writeKey } from '../../support/test
 import { readServerEvents } from '../../support/test-store.js'
 
 const account = 'annabelle'
+const cpuMicrosecondsPerCallback = 40_000
 
 /** Starts a real server if `TEST_EVENTSTORE_COMMAND` is set, and the double otherwise. */
 const startServer = async (data: string) => {
@@ -77,7 +78,14 @@ it('removes an erased account from disk by the documented procedure, and misses 
   expect(oldServer.containsAccount()).toBe(true)
   expect(await runDoctor(oldServer.url)).toContain(erasure.erasureId)
 
-  const sender = setInterval(() => send(buildCreateCallback(`load${responses.length}`, 'ben', Date.now())), 50)
+  // The pace follows the CPU time that this process gets. At a fixed rate, a busy machine would never work off the backlog.
+  let usageAtLastSend = process.cpuUsage()
+  const sender = setInterval(() => {
+    if (process.cpuUsage(usageAtLastSend).user >= cpuMicrosecondsPerCallback) {
+      usageAtLastSend = process.cpuUsage()
+      send(buildCreateCallback(`load${responses.length}`, 'ben', Date.now()))
+    }
+  }, 50)
   try {
     expect((await migrate()).stdout).toMatch(/NOT FINISHED|Verified/)
     await restartOneAtATime(oldServer.url, { inboxOnly: true })
