@@ -40,7 +40,6 @@ export const languageCases: readonly LanguageCase[] = [
   createValueCase('a sparse array', '[1, , undefined, 3]', [1, null, null, 3]),
   createValueCase('inherited properties', 'Object.create({ inherited: 1 })', {}),
   createValueCase('nested undefined', '{ a: undefined, b: { c: undefined, d: null } }', { b: { d: null } }),
-  createFaultCase('a body with NaN', "emit('OUT', 'A', { n: NaN })"),
   createFaultCase('a string as the body', "emit('OUT', 'A', 'text')"),
   createFaultCase('undefined as metadata', "emit('OUT', 'A', {}, undefined)"),
   createFaultCase('a blank type', "emit('OUT', ' ', {})"),

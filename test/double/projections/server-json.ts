@@ -1,6 +1,7 @@
 /**
  * Serializes an emitted body as EventStoreDB does. `toJSON` is ignored, so a Date becomes `{}`, as does a boxed number.
  * -0 keeps its sign, a BigInt becomes a string, and a lone surrogate becomes U+FFFD. NaN and Infinity cause a fault.
+ * KurrentDB 26 writes NaN as null instead.
  *
  * Functions and symbols also cause a fault here, because they cannot be restored from JSON. EventStoreDB faults on symbols too,
  * but serializes a function as its length and name.
