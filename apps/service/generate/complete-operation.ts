@@ -24,6 +24,7 @@ export const enrichOpenApiOperation = (
   const {
     kind,
     responses,
+    schemaNames = {},
     problems = [],
     mediaType = 'application/json',
     textExamples = none,
@@ -62,13 +63,13 @@ export const enrichOpenApiOperation = (
     ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
     ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts'] : []),
   ]
+  const describeJson = (status: number, handlerSchema: JsonSchema) => {
+    const body = status in schemaNames ? { $ref: `#/components/schemas/${schemaNames[status]}` } : handlerSchema
+    const commandFields = getCommandExampleFields(kind, status, requestContent?.example)
+    return { schema: body, example: { ...(buildExample(body, named, '', id) as object), ...commandFields } }
+  }
   const buildContent = (status: number) => ({
-    ...(schema && {
-      [mediaType]: {
-        schema,
-        example: { ...(buildExample(schema, named, '', id) as object), ...getCommandExampleFields(kind, status, requestContent?.example) },
-      },
-    }),
+    ...(schema && { [mediaType]: describeJson(status, schema) }),
     ...Object.fromEntries(Object.entries(textExamples).map(([type, example]) => [type, { schema: { type: 'string' }, example }])),
   })
   const success = responses ?? { [Object.keys(operation.responses).find((status) => status.startsWith('2'))!]: [] }

@@ -8,6 +8,8 @@ interface OperationDetails {
   readonly kind?: OperationKind
   /** The response headers by success status. Default: the status that Nest responds with, and no headers. */
   readonly responses?: { readonly [status: number]: readonly HeaderName[] }
+  /** The named schema of each status whose body is more specific than the handler's type. */
+  readonly schemaNames?: { readonly [status: number]: string }
   /** Additional problem types that this endpoint can return, besides the common ones. */
   readonly problems?: readonly ProblemType[]
   readonly mediaType?: string
@@ -139,6 +141,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   listOnAir: asOf,
   getOperation: { ...notFound, responses: { 200: ['Ledger-Position'] } },
   listEvents: { problems: cursorProblems },
+  getFeedStatus: { problems: ['not-caught-up'] },
   streamEvents: {
     problems: cursorProblems,
     extraHeaders: ['Last-Event-ID'],
@@ -196,7 +199,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
     responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
     problems: ['account-in-use', 'legal-hold'],
   },
-  placeLegalHold: { responses: { 200: [], 201: [] }, problems: ['erasure-running'] },
+  placeLegalHold: { responses: { 200: [], 201: [] }, schemaNames: { 201: 'LegalHold' }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,
   getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },

@@ -74,7 +74,7 @@ const HoldSize = ({ subject }: { readonly subject: Subject }) => {
     gcTime: 0,
   })
   const isEmpty = data?.warning !== undefined && data.covers.rooms === 0
-  const size = data ? texts.size(data.broadcasts ?? 0, data.covers.rooms) : '–'
+  const size = data && 'broadcasts' in data ? texts.size(data.broadcasts ?? 0, data.covers.rooms) : '–'
   return (
     <span aria-live="polite" className={isEmpty ? 'line unsure' : 'line quiet small'}>
       {isEmpty ? texts.checkId : size}
