@@ -1,14 +1,15 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
 import { runReleaseScenario } from './scenario.js'
-import { eraseAccountAndAddExpiredRoom, waitForRetention } from './erased-data.js'
+import { eraseAccountAndAddExpiredRoom, placeLegalHolds, sendBacklog, waitForRetention } from './erased-data.js'
 import { describeModuleExports } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
+import { buildReleaseSettings } from './release-settings.js'
 
 /**
  * Adds a release fixture for `released.test.ts`: the release's public interface, and a data directory that the release wrote.
@@ -25,7 +26,7 @@ const workingDirectory = mkdtempSync(join(tmpdir(), 'room-ledger-release-'))
 
 const readSettingNames = (): string[] => {
   const page = readFileSync(join(checkout, 'docs/reference/settings.md'), 'utf8')
-  const cells = page.split('\n').flatMap((line) => /^\|([^|]*)\|/.exec(line)?.[1] ?? [])
+  const cells = page.split('\n').flatMap((line) => /^\| (`[^|]*)\|/.exec(line)?.[1] ?? [])
   const names = [...cells.join().matchAll(/`([A-Z_]+)`/g), ...page.matchAll(/`(SANDBOX_[A-Z_]+)`/g)]
   return [...new Set(names.map(([, name]) => name!))].toSorted()
 }
@@ -52,19 +53,24 @@ const env = {
 }
 let program: ChildProcess | undefined
 
-/** Starts the release in sandbox mode and reads its URLs and API key from the banner. */
-const startRelease = async (): Promise<{ url: string; sandbox: string; key: string }> => {
-  program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve'], {
+/** Runs `serve`, and returns its output once that matches `readyPattern`. */
+const serve = async (readyPattern: RegExp, flags: readonly string[] = [], settings: object = {}): Promise<string> => {
+  program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve', ...flags], {
     cwd: workingDirectory,
-    env,
+    env: { ...env, ...settings },
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   let output = ''
   program.stdout!.on('data', (chunk) => (output += String(chunk)))
-  await eventually(
+  return eventually(
     () => output,
-    (text) => text.includes('/v1/events/stream\n'),
+    (text) => readyPattern.test(text),
   )
+}
+
+/** Starts the release in sandbox mode and reads its URLs and API key from the banner. */
+const startRelease = async (): Promise<{ url: string; sandbox: string; key: string }> => {
+  const output = await serve(/\/v1\/events\/stream\n/)
   const readBannerValue = (label: string): string => new RegExp(`  ${label} +(\\S+)`).exec(output)?.[1] ?? ''
   return { url: readBannerValue('Service'), sandbox: readBannerValue('Sandbox'), key: readBannerValue('API key') }
 }
@@ -89,6 +95,21 @@ const backUpAndRestore = (): void => {
   }
 }
 
+const readToken = (): string =>
+  (JSON.parse(readFileSync(join(workingDirectory, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
+
+/** The backlog goes into a copy of the data directory, because draining it would change the recorded responses. */
+const addCopyWithBacklog = async (): Promise<void> => {
+  cpSync(join(workingDirectory, env.DATA_DIR), join(workingDirectory, 'backlog'), { recursive: true })
+  // With `--inbox-only`, the release never calls the vendor.
+  const settings = { ...buildReleaseSettings('backlog', 'http://127.0.0.1:1'), LIVE_RECORD_ON_AIR: 'true', LOG_LEVEL: 'info' }
+  const urlPattern = /http:\/\/127\.0\.0\.1:\d{4,5}/
+  const [url] = urlPattern.exec(await serve(urlPattern, ['--inbox-only'], settings))!
+  await sendBacklog(url, settings.LIVE_CALLBACK_TOKEN)
+  await stopRelease()
+  rmSync(join(workingDirectory, 'backlog/derived'), { recursive: true })
+}
+
 try {
   await eraseAccountAndAddExpiredRoom(await startRelease())
   await stopRelease()
@@ -99,11 +120,13 @@ try {
   await waitForRetention({ url, key })
   const fetchText = async (path: string) => (await fetch(url + path)).text()
   const openApi = JSON.parse(await fetchText('/openapi.json')) as { paths: Record<string, object> }
-  const readToken = (): string =>
-    (JSON.parse(readFileSync(join(workingDirectory, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
+  await placeLegalHolds({ url, key })
   const scenarioFiles = await runReleaseScenario({ url, sandbox, key, readToken, paths: openApi.paths })
   const metrics = parseMetrics(await fetchText('/metrics'))
+  const evidence = await fetch(`${url}/v1/audit/evidence?roomId=show`, { headers: { Authorization: `Bearer ${key}` } })
+  writeFileSync(join(workingDirectory, 'evidence.zip'), await evidence.bytes())
   await stopRelease()
+  await addCopyWithBacklog()
 
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))
   const moduleExports = describeModuleExports(

@@ -1,5 +1,6 @@
 import { eventually } from '../support/eventually.js'
 import { buildMemberCallback, buildSeatsCallback } from '../support/on-air-steps.js'
+import { buildSignedQuery } from '../support/signed-query.js'
 
 /** A running release, with an API key that has every scope. */
 interface ReleaseApi {
@@ -12,6 +13,8 @@ export const erasedAccount = 'erased-host'
 export const expiredRoomId = 'last-years-show'
 /** A room with on-air events that neither the erasure nor retention changes. */
 export const onAirRoomId = 'duet'
+/** A room whose callbacks are all in the inbox. */
+export const backlogRoomId = 'waiting-room'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
@@ -65,4 +68,20 @@ export const waitForRetention = async (release: ReleaseApi): Promise<void> => {
     () => call<{ retention: { rooms: number } }>(release, '/v1/status'),
     ({ retention }) => retention.rooms > 0,
   )
+}
+
+/** Places one legal hold that stays active, and one that is released. */
+export const placeLegalHolds = async (release: ReleaseApi): Promise<void> => {
+  await call(release, '/v1/legal-holds', { roomId: onAirRoomId, reason: 'Dispute 4' })
+  const { holdId } = await call<{ holdId: string }>(release, '/v1/legal-holds', { account: 'ben', reason: 'Dispute 5' })
+  await call(release, `/v1/legal-holds/${holdId}/release`, { reason: 'Withdrawn' })
+}
+
+/** Sends the callbacks of one broadcast to a release that runs with `--inbox-only`. */
+export const sendBacklog = async (url: string, token: string): Promise<void> => {
+  for (const line of buildBroadcastLines(backlogRoomId, 'emil', 1)) {
+    const body = JSON.parse(line) as { CallbackCommand: string }
+    const query = buildSignedQuery({ SdkAppid: '1400000000', CallbackCommand: body.CallbackCommand }, token)
+    await call({ url, key: '' }, `/callbacks/live?${query}`, body)
+  }
 }

@@ -3,7 +3,7 @@ import { createReadStream, existsSync, mkdtempSync, readdirSync, readFileSync, r
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Command as Program } from 'commander'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createProgram } from '../../apps/cli/src/program.js'
 import { createSandbox, readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
@@ -26,9 +26,10 @@ import {
   findSchemaBreaks,
 } from './compare.js'
 import type { Command, Metric, Schema } from './compare.js'
-import { erasedAccount, expiredRoomId } from './erased-data.js'
+import { backlogRoomId, erasedAccount, expiredRoomId } from './erased-data.js'
 import { describeModuleExports, type ModuleExports } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
+import { buildReleaseSettings } from './release-settings.js'
 
 interface PublicInterface {
   readonly settings: readonly string[]
@@ -203,6 +204,29 @@ it('an export from release 965de60 passes verification with the verifier at the 
   expect(execFileSync(process.execPath, verifierArgs, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
+it('an evidence file from release d0227a0 passes verification', () => {
+  const { home } = releases.find(({ release }) => release === 'd0227a0')!
+  expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', join(home, 'evidence.zip')], { encoding: 'utf8' })).toMatch(/^Verified/)
+})
+
+it.each(releases.filter(({ home }) => existsSync(join(home, 'backlog'))))(
+  'the service drains the inbox and enforces the legal holds of release $release',
+  async ({ home }) => {
+    const dataDirectory = join(home, 'backlog')
+    const sandbox = createSandbox({ stateFile: join(dataDirectory, 'sandbox.json') })
+    await sandbox.listen(0)
+    onTestFinished(() => sandbox.close())
+    const service = await startService({ ...buildReleaseSettings(dataDirectory, sandbox.url), LIVE_RECORD_ON_AIR: 'true' })
+    onTestFinished(() => service.stop())
+    const ledger = client.createLedgerClient({ url: service.url, apiKey: readFileSync(join(dataDirectory, 'sandbox-api-key'), 'utf8') })
+
+    await expect
+      .poll(async () => (await ledger.listBroadcasts({ roomId: backlogRoomId })).items)
+      .toMatchObject([{ seconds: 7200, onAirSeconds: 7199, owners: [{ account: 'emil' }, { account: 'ben' }] }])
+    await expect(ledger.eraseAccount({ account: 'carla', reason: 'Request 18' })).rejects.toMatchObject({ type: '/problems/legal-hold' })
+  },
+)
+
 describe.each(releases)('the service, on a data directory from release $release', ({ home, read, offered }) => {
   const dataDirectory = join(home, 'kept')
   const legacyLedgerFile = join(home, 'data/room-ledger.db')
@@ -210,17 +234,7 @@ describe.each(releases)('the service, on a data directory from release $release'
   let service: RunningService
   const start = (overrides: Record<string, string> = {}): Promise<RunningService> =>
     startService({
-      PORT: '0',
-      DATA_DIR: dataDirectory,
-      SANDBOX: 'allow',
-      LIVE_BASE_URL: sandbox.url,
-      LIVE_SDK_APP_ID: '1400000000',
-      LIVE_ADMIN_ACCOUNT: 'administrator',
-      LIVE_SECRET_KEY: '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff',
-      LIVE_CALLBACK_TOKEN: 'a-callback-token',
-      API_KEYS_FILE: join(dataDirectory, 'sandbox-api-keys.json'),
-      RECONCILE_RATE: '0',
-      LOG_LEVEL: 'fatal',
+      ...buildReleaseSettings(dataDirectory, sandbox.url),
       ...overrides,
     })
 

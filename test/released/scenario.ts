@@ -26,7 +26,7 @@ export interface RecordedResponse {
 
 /** Routes to skip: those that return non-JSON, stream forever, return prose, or count from process start. */
 const skippedRoutes =
-  /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(export|report|public-key$)))/
+  /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(evidence|export|report|public-key$)))/
 /** Routes whose response values change over time. */
 const volatileRoutes =
   /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
