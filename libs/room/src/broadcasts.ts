@@ -6,7 +6,7 @@ import type { BroadcastOnAirSummary } from './on-air/certain-time.js'
 import type { OnAirPeriod } from './on-air/periods.js'
 import type { OnAirWarning } from './on-air/warnings.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
-import { buildRoomLifeState, getLifeStatistics } from './room.js'
+import { buildRoomLifeState, findDestroyWithStatistics, getLifeStatistics } from './room.js'
 import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 interface BroadcastFields {
@@ -95,6 +95,8 @@ export const buildBroadcasts = (
     const start = getStart(span)
     const end = getEnd(span)
     const owners = buildOwnerTimes(span, lifeSnapshot)
+    // The response to a destroy command can bring the statistics after the callback.
+    const statisticsRecordedAt = life.statistics ? undefined : findDestroyWithStatistics(life, operations)?.answeredAt
     return {
       roomId,
       life: span.life,
@@ -108,7 +110,7 @@ export const buildBroadcasts = (
       ...getLifeStatistics(life, operations),
       uncertain:
         'startedWithin' in start || 'endedWithin' in end || owners.some(({ account, since }) => account === null || since === null),
-      recordedAt,
+      recordedAt: maxTimestamp(recordedAt, statisticsRecordedAt ?? ''),
     }
   })
 }

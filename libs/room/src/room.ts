@@ -338,6 +338,9 @@ const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
 
 export const getOpenOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOperationOpen)
 
+export const findDestroyWithStatistics = (life: Life, operations: readonly Operation[]): Operation | undefined =>
+  operations.find(({ vendor, confirmation }) => vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId))
+
 /** Returns the statistics from the destroy callback, falling back to those in the vendor's response to the destroy command. */
 export const getLifeStatistics = (
   life: Life,
@@ -346,9 +349,7 @@ export const getLifeStatistics = (
   if (life.statistics) {
     return { statistics: life.statistics, statisticsSource: 'callback' }
   }
-  const destroyOperation = operations.find(
-    ({ vendor, confirmation }) => vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId),
-  )
+  const destroyOperation = findDestroyWithStatistics(life, operations)
   if (!destroyOperation) {
     return { statistics: null, statisticsSource: null }
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { buildBroadcasts, foldRoom } from '../src/index.js'
+import { buildBroadcasts, foldRoom, getOwnerTrailItems } from '../src/index.js'
 import { at, created } from './fixtures.js'
 import { arbitraryLedgers, withStatistics } from './ledgers.js'
 import { referenceBroadcasts } from './reference/broadcasts.js'
@@ -24,6 +24,27 @@ describe('buildBroadcasts', () => {
   it('sets recordedAt to the recording time of the next RoomCreated event if the destroy callback was lost', () => {
     const rows = buildBroadcasts('r', foldRoom([created('anna').at(0), created('ben').at(5_000)]))
     expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
+  })
+
+  it('advances the recordedAt of a broadcast, or of the next one, whenever an event changes it or its owner trail', () => {
+    const describeRows = (facts) => {
+      const state = foldRoom(facts)
+      return buildBroadcasts('r', state).map((row) => ({
+        ...row,
+        trail: getOwnerTrailItems(state).filter(({ life }) => life === row.life),
+      }))
+    }
+    fc.assert(
+      fc.property(arbitraryLedgers, (facts) => {
+        fc.pre(facts.length > 0)
+        const before = describeRows(facts.slice(0, -1))
+        const unmarked = describeRows(facts).filter(
+          (row, index, rows) => (rows[index + 1] ?? row).recordedAt < facts.at(-1)!.metadata.recordedAt,
+        )
+        expect(before).toEqual(expect.arrayContaining(unmarked))
+      }),
+      { numRuns: scaleCaseCount(2000) },
+    )
   })
 
   it('returns owner periods that add up to the duration whenever the duration is known', () => {

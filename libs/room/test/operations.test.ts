@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import {
+  buildBroadcasts,
   foldRoom,
   getOpenOperations,
   getLifeStatistics,
@@ -199,6 +200,11 @@ describe('the statistics of a broadcast', () => {
     ['after', [destroyCallback, acceptance]],
   ])("come from the destroy command's response if the callback has none (response arrives %s the callback)", (_, events) => {
     expect(getStatistics([created('anna').at(0), destroy, ...events])).toEqual({ statistics, statisticsSource: 'command' })
+  })
+  it("advance the broadcast's recordedAt if they arrive after the destroy callback", () => {
+    const lateAcceptance = { ...acceptance, metadata: { ...acceptance.metadata, recordedAt: at(9_000) } }
+    const [broadcast] = buildBroadcasts('r', foldRoom([created('anna').at(0), destroy, destroyCallback, lateAcceptance]))
+    expect(broadcast).toMatchObject({ statistics, recordedAt: at(9_000) })
   })
   it('are absent if someone else destroyed the room, or if the room ID has since been reused', () => {
     const noStatistics = { statistics: null, statisticsSource: null }
