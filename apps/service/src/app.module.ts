@@ -12,6 +12,7 @@ import { CallbacksModule } from './callbacks/callbacks.module.js'
 import { CoverageModule } from './coverage/coverage.module.js'
 import { DeliveriesModule } from './deliveries/deliveries.module.js'
 import { ErasureModule } from './erasure/erasure.module.js'
+import { FeedStatusModule } from './feed-status/feed-status.module.js'
 import { FeedModule } from './feed/feed.module.js'
 import { HealthModule } from './health/health.module.js'
 import { InfrastructureModule, type InfrastructureOptions } from './infrastructure/infrastructure.module.js'
@@ -30,6 +31,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
     OnAirModule,
     CoverageModule,
     FeedModule,
+    FeedStatusModule,
     DeliveriesModule,
     AuditModule,
     ReconciliationModule,

@@ -23,6 +23,8 @@ export interface FeedPage {
   readonly events: readonly string[]
   /** Where the next page starts: after the last event, or further ahead if later events were scanned and filtered out. */
   readonly place: FeedLocation
+  /** True if the page ended at one of its limits, rather than at the end of the feed. */
+  readonly isCutShort?: true
 }
 
 /** @throws StoreUnavailableError */
@@ -55,11 +57,11 @@ export const readFeedPage = async (
     isEndConfirmed = true
     const remainingMs = deadline - performance.now()
     if (events.length > 0 || remainingMs <= 0 || signal.aborted) {
-      break
+      return { events, place }
     }
     if (buffer.last().position <= place.position) {
       await tail.waitForChange(signal, remainingMs)
     }
   }
-  return { events, place }
+  return { events, place, isCutShort: true }
 }

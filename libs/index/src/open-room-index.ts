@@ -70,6 +70,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listAnomalies: query('listAnomalies'),
     scanRoomAnomalies: query('scanRoomAnomalies'),
     listBroadcasts: query('listBroadcasts'),
+    readBroadcastDetails: query('readBroadcastDetails'),
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),
     /** Returns whether the account has ever owned the room or held one of its seats, or undefined if the index is unavailable. */

@@ -4,6 +4,7 @@ import type { Operation, Ownership, PointInTimeFilter } from '#room'
 import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary, UnreportedChange } from './query-types.js'
 import { buildActivityQuery, toActivityItem, type ActivityFilter } from './activity.js'
 import { createAnomalyReader } from './anomalies.js'
+import { createBroadcastDetailsReader } from './broadcast-details.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
 import { createOnAirHistoryReader } from './on-air-history.js'
@@ -74,6 +75,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
   return {
     ...createAnomalyReader(db),
     ...createBroadcastReader(db),
+    ...createBroadcastDetailsReader(db),
     ...createOnAirReader(db),
     onAirHistory: () => onAirHistory,
     ...createParticipantReader(db),

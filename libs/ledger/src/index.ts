@@ -71,7 +71,7 @@ export {
   type SettledProbes,
 } from './retention/settled-check.js'
 export { RewriteRunner } from './rewrite/rewrite-runner.js'
-export { erasureJournalStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
+export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
 export {
   accessLogStream,
   callbackStreams,

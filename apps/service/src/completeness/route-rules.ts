@@ -31,6 +31,7 @@ const unrelatedPaths = [
   '/v1/consumers/*',
   '/v1/coverage',
   '/v1/erasures/*',
+  '/v1/events/status',
   '/v1/forwards',
   '/v1/keys',
   '/v1/legal-holds/*',

@@ -28,7 +28,7 @@ export class FeedController {
   })
   async listEvents(@Query() params: ListEventsDto, @Res() reply: FastifyReply): Promise<void> {
     const page = unwrapOrThrow(await this.queryBus.execute(new ListEventsQuery(params, createDisconnectSignal(reply))))
-    sendEventsPage(reply, page)
+    sendEventsPage(reply, page, { includesHasMore: params.include === 'hasMore' })
   }
 
   @AllowKeyInQuery()

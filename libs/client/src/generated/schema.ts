@@ -674,6 +674,108 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/events/status': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Check whether recorded events have changed
+     * @description While the response stays the same, the ledger has only grown, so a copy of its events is still valid.
+     */
+    get: operations['getFeedStatus']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List erasures, newest first
+     * @description Each item says when and why an account was erased, and who requested it. It never names the erased account.
+     */
+    get: operations['listErasures']
+    put?: never
+    /**
+     * Erase an account
+     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
+     */
+    post: operations['eraseAccount']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures/{erasureId}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get an erasure and its remaining steps */
+    get: operations['getErasure']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/legal-holds': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List legal holds, newest first */
+    get: operations['listLegalHolds']
+    put?: never
+    /**
+     * Place a legal hold on a room or an account
+     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
+     */
+    post: operations['placeLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/legal-holds/{holdId}/release': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Release a legal hold
+     * @description The next retention run empties expired data that no other hold covers. Repeating the request changes nothing.
+     */
+    post: operations['releaseLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/webhooks': {
     parameters: {
       query?: never
@@ -1322,88 +1424,6 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/erasures': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List erasures, newest first
-     * @description Each item says when and why an account was erased, and who requested it. It never names the erased account.
-     */
-    get: operations['listErasures']
-    put?: never
-    /**
-     * Erase an account
-     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
-     */
-    post: operations['eraseAccount']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/erasures/{erasureId}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get an erasure and its remaining steps */
-    get: operations['getErasure']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/legal-holds': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List legal holds, newest first */
-    get: operations['listLegalHolds']
-    put?: never
-    /**
-     * Place a legal hold on a room or an account
-     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
-     */
-    post: operations['placeLegalHold']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/legal-holds/{holdId}/release': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Release a legal hold
-     * @description The next retention run empties expired data that no other hold covers. Repeating the request changes nothing.
-     */
-    post: operations['releaseLegalHold']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
   '/v1/retention/resume': {
     parameters: {
       query?: never
@@ -1720,6 +1740,34 @@ export interface components {
       /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
       to: string | number
     }
+    ErasureBody: {
+      /** @description The vendor account to erase. At most 1024 bytes. */
+      account: string
+      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
+      reason: string
+      /**
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
+       * @enum {string}
+       */
+      mentions?: 'replace' | 'keep'
+    }
+    PlaceLegalHoldBody: {
+      /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
+      roomId?: string
+      /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
+      account?: string
+      /**
+       * @description For an account: `rooms` (the default) covers every room in which an event names it, and `broadcasts` only those broadcasts
+       * @enum {string}
+       */
+      scope?: 'rooms' | 'broadcasts'
+      /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
+      reason: string
+    }
+    ReleaseLegalHoldBody: {
+      /** @description The reason for the release. At most 2000 bytes. */
+      reason: string
+    }
     SecretBody: {
       /** @description The new signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. */
       secret?: string
@@ -1800,34 +1848,6 @@ export interface components {
         | 'accepted-but-not-done'
         | 'implausible-time'
         | 'events-missing'
-    }
-    ErasureBody: {
-      /** @description The vendor account to erase. At most 1024 bytes. */
-      account: string
-      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
-      reason: string
-      /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
-       * @enum {string}
-       */
-      mentions?: 'replace' | 'keep'
-    }
-    PlaceLegalHoldBody: {
-      /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
-      roomId?: string
-      /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
-      account?: string
-      /**
-       * @description For an account: `rooms` (the default) covers every room in which an event names it, and `broadcasts` only those broadcasts
-       * @enum {string}
-       */
-      scope?: 'rooms' | 'broadcasts'
-      /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
-      reason: string
-    }
-    ReleaseLegalHoldBody: {
-      /** @description The reason for the release. At most 2000 bytes. */
-      reason: string
     }
     ResumeRetentionBody: {
       /** @description Why it is safe to continue, such as who has checked the legal holds. At most 2000 bytes. */
@@ -2683,6 +2703,52 @@ export interface components {
         publicUrl: string
       } | null
     }
+    AccountOwnership: {
+      roomId: string
+      /** Format: date-time */
+      since: string | null
+      sinceWithin?: components['schemas']['Within']
+      /** Format: date-time */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+      life: number
+      eventId: string
+      /**
+       * @description Where the value of `occurredAt` came from.
+       * @enum {string}
+       */
+      timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
+      /**
+       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
+       * @enum {string}
+       */
+      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      account: string
+    }
+    OnAirPeriod: {
+      life: number
+      /** @description Whether the account is known to have been on air at the requested time (`at`). It is false if the period's exact start or end is unknown and could be on either side of that time. Present only if the request includes `at`. */
+      certain?: boolean
+      account: string
+      seat: number
+      /**
+       * Format: date-time
+       * @description When the period began, or `null` if the exact time is unknown. In that case, `sinceWithin` gives the range of possible times.
+       */
+      since: string | null
+      sinceWithin?: components['schemas']['Within']
+      /**
+       * Format: date-time
+       * @description When the period ended. It is `null` if the account is still on air, or if the exact time is unknown (see `untilWithin`).
+       */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+      /**
+       * @description Why the period ended, or `null` if the account is still on air.
+       * @enum {string|null}
+       */
+      endedBy: 'reconciliation' | 'left-seat' | 'offline' | 'room-ended' | null
+    }
     /** @description A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
     OwnerTime: {
       account: string | null
@@ -2712,6 +2778,12 @@ export interface components {
       seconds: number
     }
     Broadcast: {
+      /** @description The periods of each owner, in no particular order. Present only with `include=details`. */
+      ownerships?: components['schemas']['AccountOwnership'][]
+      /** @description Present only with `include=details`. */
+      ownerChanges?: components['schemas']['OwnerChangesItem'][]
+      /** @description Present only with `include=details`. */
+      onAirPeriods?: components['schemas']['OnAirPeriod'][]
       /** @description The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast summaries add up this value. */
       secondsAtLeast: number
       /** @description Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost. */
@@ -3308,6 +3380,23 @@ export interface components {
       /** @description Present while the hold matches nothing, or while its rooms cannot be counted completely. */
       warning?: string
     }
+    FeedStatus: {
+      /** @description Identifies the ledger. It stays the same through a restore or a migration. */
+      ledgerId: string
+      /** @description The version of the service. Another version may compute rooms and broadcasts differently. */
+      version: string
+      /**
+       * Format: date-time
+       * @description When the ledger was last restored from a backup.
+       */
+      restoredAt: string | null
+      /** @description The number of erasures and retention batches that have begun. */
+      rewrites: number
+      /** @description The number of retention batches that have finished. When it grows, check your copy of each room with events before `expiredBefore`. */
+      retentionBatches: number
+      /** @description The latest cutoff at which retention has emptied data. */
+      expiredBefore: string | null
+    }
     Consumer: {
       /** Format: date-time */
       oldestWaiting: string | null
@@ -3570,6 +3659,8 @@ export interface components {
       events: components['schemas']['CloudEvent'][]
       /** @description Continue reading after this cursor. */
       cursor: string
+      /** @description False if the page reached the end of the feed. Present only with `include=hasMore`. */
+      hasMore?: boolean
       /**
        * Format: date-time
        * @description When the ledger was last restored from a backup. Events that you received before then may be lost, so reload your data. Omitted if there was no restore, or if the named consumer was created or moved with `seek` afterward.
@@ -3598,30 +3689,6 @@ export interface components {
     }
     CallbackHealth: {
       status: string
-    }
-    OnAirPeriod: {
-      life: number
-      /** @description Whether the account is known to have been on air at the requested time (`at`). It is false if the period's exact start or end is unknown and could be on either side of that time. Present only if the request includes `at`. */
-      certain?: boolean
-      account: string
-      seat: number
-      /**
-       * Format: date-time
-       * @description When the period began, or `null` if the exact time is unknown. In that case, `sinceWithin` gives the range of possible times.
-       */
-      since: string | null
-      sinceWithin?: components['schemas']['Within']
-      /**
-       * Format: date-time
-       * @description When the period ended. It is `null` if the account is still on air, or if the exact time is unknown (see `untilWithin`).
-       */
-      until: string | null
-      untilWithin?: components['schemas']['Within']
-      /**
-       * @description Why the period ended, or `null` if the account is still on air.
-       * @enum {string|null}
-       */
-      endedBy: 'reconciliation' | 'left-seat' | 'offline' | 'room-ended' | null
     }
     OnAirPage: {
       items: components['schemas']['OnAirPeriod'][]
@@ -4551,6 +4618,34 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
+    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Account in use; Under legal hold */
+    'account-in-use.legal-hold': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Erasure already running */
+    'erasure-running': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description Webhook already exists; Cursor from a different ledger; Cursor not in the ledger */
     'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
@@ -4580,24 +4675,6 @@ export interface components {
     }
     /** @description No restore to acknowledge; Log does not match a checkpoint */
     'nothing-to-acknowledge.ledger-inconsistent': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Account in use; Under legal hold */
-    'account-in-use.legal-hold': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Erasure already running */
-    'erasure-running': {
       headers: {
         [name: string]: unknown
       }
@@ -6636,6 +6713,8 @@ export interface operations {
         recordedSince?: string
         /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
         sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
+        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `recordedSince` then also matches the broadcast before a changed one, because a late event can move the boundary between the two. */
+        include?: 'details'
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
@@ -7056,6 +7135,8 @@ export interface operations {
         wait?: number
         /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
         last?: number
+        /** @description Adds `hasMore`. Use it to stop at the end of a busy feed, which never returns an empty page. */
+        include?: 'hasMore'
       }
       header?: {
         /**
@@ -7700,6 +7781,460 @@ export interface operations {
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
       503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getFeedStatus: {
+    parameters: {
+      query?: {
+        /** @description Waits up to 5 s until the counted `rewrites` have finished, and otherwise responds with 503. */
+        waitForRewrites?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "ledgerId": "ledgerId",
+           *       "version": "version",
+           *       "restoredAt": "2026-03-26T17:29:16.000Z",
+           *       "rewrites": 1,
+           *       "retentionBatches": 1,
+           *       "expiredBefore": "expiredBefore"
+           *     }
+           */
+          'application/json': components['schemas']['FeedStatus']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listErasures: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "rooms": 1,
+           *           "status": "running",
+           *           "requestedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "requestedAt": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "events": 1,
+           *           "erasureId": "erasureId",
+           *           "remaining": [
+           *             "remaining"
+           *           ]
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['ErasuresItem'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  eraseAccount: {
+    parameters: {
+      query?: {
+        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
+        dryRun?: boolean
+      }
+      header?: {
+        /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
+        Prefer?: string
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "account": "bob",
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ErasureBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ErasureAnswer']
+        }
+      }
+      /** @description Accepted, but not confirmed yet */
+      202: {
+        headers: {
+          Location: components['headers']['Location']
+          'Preference-Applied': components['headers']['Preference-Applied']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ErasureAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['account-in-use.legal-hold']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getErasure: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        erasureId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "status": "running",
+           *       "requestedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "requestedAt": "2026-03-26T17:29:16.000Z",
+           *       "reason": "Handed over for the evening",
+           *       "events": 1,
+           *       "erasureId": "erasureId",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Erasure']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listLegalHolds: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description `true` lists only active holds, and `false` only released ones. By default, both are listed. */
+        active?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "holdId": "holdId",
+           *           "reason": "Handed over for the evening",
+           *           "placedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "placedAt": "2026-03-26T17:29:16.000Z",
+           *           "releasedAt": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "account": "bob",
+           *           "covers": {
+           *             "rooms": 1
+           *           }
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['LegalHold'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  placeLegalHold: {
+    parameters: {
+      query?: {
+        /** @description Return what the hold would cover, with status 200, and place no hold. */
+        dryRun?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "roomId": "live-42",
+         *       "account": "bob",
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['PlaceLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "reason": "Handed over for the evening",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['PlacedHold']
+        }
+      }
+      /** @description Created */
+      201: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['erasure-running']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  releaseLegalHold: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        holdId: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ReleaseLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9982,408 +10517,6 @@ export interface operations {
       }
       400: components['responses']['invalid-request']
       503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listErasures: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "rooms": 1,
-           *           "status": "running",
-           *           "requestedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "requestedAt": "2026-03-26T17:29:16.000Z",
-           *           "reason": "Handed over for the evening",
-           *           "events": 1,
-           *           "erasureId": "erasureId",
-           *           "remaining": [
-           *             "remaining"
-           *           ]
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['ErasuresItem'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  eraseAccount: {
-    parameters: {
-      query?: {
-        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
-        dryRun?: boolean
-      }
-      header?: {
-        /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
-        Prefer?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "account": "bob",
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['ErasureBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "events": 1,
-           *       "status": "running",
-           *       "reason": "Handed over for the evening",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['ErasureAnswer']
-        }
-      }
-      /** @description Accepted, but not confirmed yet */
-      202: {
-        headers: {
-          Location: components['headers']['Location']
-          'Preference-Applied': components['headers']['Preference-Applied']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "events": 1,
-           *       "status": "running",
-           *       "reason": "Handed over for the evening",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['ErasureAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['account-in-use.legal-hold']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getErasure: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        erasureId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "status": "running",
-           *       "requestedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "requestedAt": "2026-03-26T17:29:16.000Z",
-           *       "reason": "Handed over for the evening",
-           *       "events": 1,
-           *       "erasureId": "erasureId",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Erasure']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listLegalHolds: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-        /** @description `true` lists only active holds, and `false` only released ones. By default, both are listed. */
-        active?: boolean
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "holdId": "holdId",
-           *           "reason": "Handed over for the evening",
-           *           "placedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "placedAt": "2026-03-26T17:29:16.000Z",
-           *           "releasedAt": "2026-03-26T17:29:16.000Z",
-           *           "roomId": "live-42",
-           *           "account": "bob",
-           *           "covers": {
-           *             "rooms": 1
-           *           }
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['LegalHold'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  placeLegalHold: {
-    parameters: {
-      query?: {
-        /** @description Return what the hold would cover, with status 200, and place no hold. */
-        dryRun?: boolean
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "roomId": "live-42",
-         *       "account": "bob",
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['PlaceLegalHoldBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "reason": "Handed over for the evening",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['PlacedHold']
-        }
-      }
-      /** @description Created */
-      201: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "reason": "Handed over for the evening",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['PlacedHold']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['erasure-running']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  releaseLegalHold: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        holdId: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['ReleaseLegalHoldBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "holdId": "holdId",
-           *       "reason": "Handed over for the evening",
-           *       "placedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "placedAt": "2026-03-26T17:29:16.000Z",
-           *       "releasedAt": "2026-03-26T17:29:16.000Z",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['LegalHold']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

@@ -43,7 +43,7 @@ export const listManualErasureSteps = async ({
   }
   if (expiredBefore !== undefined) {
     instructions.push(
-      `Retention does not notify subscribers, so their copies of expired data may still name the account. Delete what consumers, webhook targets, and warehouses have from before ${expiredBefore}.`,
+      `Retention does not notify subscribers, so their copies of expired data may still name the account. Delete what consumers, webhook targets, and warehouses have from before ${expiredBefore}. The next run of room-ledger sync does this for its own tables.`,
     )
   }
   for (const reader of unnotifiedReaders) {

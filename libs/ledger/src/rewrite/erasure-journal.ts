@@ -24,7 +24,7 @@ export const erasureJournalStream = 'erasing'
  */
 export const resumedStream = 'resumedErasures'
 /** The stream that lists finished retention batches, so that startup does not have to search the log for their events. */
-const finishedBatchesStream = 'retentionBatches'
+export const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20
 const idlePollIntervalMs = 200
 

@@ -1,17 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { IndexedOwnerChange, RoomIndex } from '#index'
-import { encodeRoomPosition, isRefusal, type Page } from '#ledger'
+import type { RoomIndex } from '#index'
+import { isRefusal, type Page } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { presentOwnerChange, type OwnerChangesItem } from '../../common/owner-change.presenter.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListOwnerChangesDto } from '../dto/list-owner-changes.dto.js'
-
-/** An item of a room's owner trail, other than the first owner of a broadcast. */
-export interface OwnerChangesItem extends Omit<IndexedOwnerChange, 'revision'> {
-  readonly position: string
-}
 
 export interface OwnerChangesPage extends Page<OwnerChangesItem> {
   /** The number of matches on all pages. Present only with `count=true`. */
@@ -34,7 +30,6 @@ export class ListOwnerChangesHandler implements IQueryHandler<ListOwnerChangesQu
     if (isRefusal(page)) {
       return page
     }
-    const items = page.items.map(({ revision, ...change }) => ({ ...change, position: encodeRoomPosition(change.roomId, revision) }))
-    return { ...page, items }
+    return { ...page, items: page.items.map(presentOwnerChange) }
   }
 }

@@ -21,6 +21,12 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
     'The sort field. Prefix it with `-` for descending order. Default: -startedAt.',
   )
   sort?: BroadcastSort
+
+  @OptionalEnum(
+    ['details'],
+    'Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `recordedSince` then also matches the broadcast before a changed one, because a late event can move the boundary between the two.',
+  )
+  include?: 'details'
 }
 
 export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, CsvFormatDto, CountDto) {}

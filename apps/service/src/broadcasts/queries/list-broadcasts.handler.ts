@@ -1,18 +1,30 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { MatchCount, RoomIndex } from '#index'
+import { mapWithoutBlocking } from '#async'
+import type { MatchCount, RoomIndex, RoomOnAirPeriod } from '#index'
 import { isRefusal, type Page } from '#ledger'
-import type { Broadcast } from '#room'
+import type { AccountOwnership, Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
+import { presentOwnerChange, type OwnerChangesItem } from '../../common/owner-change.presenter.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
 import { roundDurations } from '../whole-seconds.js'
 
-export type BroadcastsPage = Page<Broadcast> & MatchCount & IndexLag & RecordedUntil & FilterHint
+/** @schemaName Broadcast */
+export interface ListedBroadcast extends Broadcast {
+  /** The periods of each owner, in no particular order. Present only with `include=details`. */
+  readonly ownerships?: readonly AccountOwnership[]
+  /** Present only with `include=details`. */
+  readonly ownerChanges?: readonly OwnerChangesItem[]
+  /** Present only with `include=details`. */
+  readonly onAirPeriods?: readonly RoomOnAirPeriod[]
+}
+
+export type BroadcastsPage = Page<ListedBroadcast> & MatchCount & IndexLag & RecordedUntil & FilterHint
 
 export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'>
 
@@ -30,7 +42,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
   ) {}
 
   async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiErrorResult> {
-    const { limit = defaultPageSize, ...filter } = options
+    const { limit = defaultPageSize, include, ...filter } = options
     const refusal = validateTimeRange(filter)
     if (refusal) {
       return refusal
@@ -40,11 +52,23 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
       return recordedUntil
     }
     await this.roomIndex.loadBroadcasts()
-    const page = this.roomIndex.listBroadcasts({ limit, ...filter })
+    const page = this.roomIndex.listBroadcasts({ limit, ...filter, includesPrevious: include === 'details' })
     if (isRefusal(page)) {
       return page
     }
-    const items = roundDurations(page.items, options.wholeSeconds)
+    const broadcasts = roundDurations(page.items, options.wholeSeconds)
+    const items = include ? await mapWithoutBlocking(broadcasts, (broadcast) => this.addDetails(broadcast)) : broadcasts
     return { ...page, items, ...recordedUntil, ...explainEmptyResult(filter, items.length === 0) }
+  }
+
+  private addDetails(broadcast: Broadcast): ListedBroadcast {
+    const { roomId, life } = broadcast
+    const { ownerships, ownerChanges, onAirPeriods } = this.roomIndex.readBroadcastDetails(roomId, life)
+    return {
+      ...broadcast,
+      ownerships,
+      ownerChanges: ownerChanges.map(presentOwnerChange),
+      onAirPeriods: onAirPeriods.map((period) => ({ life, ...period })),
+    }
   }
 }

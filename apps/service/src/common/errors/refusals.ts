@@ -156,7 +156,7 @@ const problems: {
   }),
   'rewrite-running': () => ({
     type: 'not-caught-up',
-    detail: 'An erasure or retention is rewriting events, so an export would not verify yet. Retry when it has finished.',
+    detail: 'An erasure or retention is rewriting events, so a copy of them would not be consistent yet. Retry when it has finished.',
     retryAfter: 5,
   }),
   'unknown-hold': ({ holdId }) => ({ type: 'not-found', detail: `Legal hold ${JSON.stringify(holdId)} was not found.` }),
