@@ -4,7 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { isFullTestRun } from './test/support/random-cases.js'
 
 /** Tests run the TypeScript source: package imports such as `#room` do not resolve to the build. */
-export const conditions = ['source', 'node', 'import', 'default']
+export const conditions = ['source', 'node']
 
 /** All test files share a real server, so they run one at a time. Otherwise, their services would resolve each other's operations. */
 const real = process.env['TEST_EVENTSTORE_URL'] !== undefined
