@@ -16,7 +16,8 @@ export interface Postgres {
   close(): Promise<void>
 }
 
-export const startPostgres = async (): Promise<Postgres> => {
+/** @param port Also listens on this loopback port, where it requires a password. */
+export const startPostgres = async ({ port }: { readonly port?: number } = {}): Promise<Postgres> => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
   // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: getPostgresId('-u'), gid: getPostgresId('-g') } : {}
@@ -24,18 +25,26 @@ export const startPostgres = async (): Promise<Postgres> => {
     chownSync(directory, user.uid, user.gid)
   }
   const dataDirectory = join(directory, 'data')
-  execFileSync(findProgramPath('initdb')!, ['-D', dataDirectory, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
-    ...user,
-    cwd: directory,
-    stdio: 'pipe',
-  })
-  const server = spawn(findProgramPath('postgres')!, ['-D', dataDirectory, '-k', directory, '-h', ''], {
-    ...user,
-    cwd: directory,
-    stdio: 'ignore',
-  })
+  execFileSync(
+    findProgramPath('initdb')!,
+    ['-D', dataDirectory, '-U', 'loader', '--auth-local=trust', '--auth-host=scram-sha-256', '-E', 'UTF8', '--no-sync'],
+    {
+      ...user,
+      cwd: directory,
+      stdio: 'pipe',
+    },
+  )
+  const server = spawn(
+    findProgramPath('postgres')!,
+    ['-D', dataDirectory, '-k', directory, ...(port ? ['-h', '127.0.0.1', '-p', `${port}`] : ['-h', ''])],
+    {
+      ...user,
+      cwd: directory,
+      stdio: 'ignore',
+    },
+  )
   const closePromise = once(server, 'close')
-  const env = { PGHOST: directory, PGUSER: 'loader', PGDATABASE: 'postgres' }
+  const env = { PGHOST: directory, PGUSER: 'loader', PGDATABASE: 'postgres', ...(port && { PGPORT: `${port}` }) }
   const query = (sql: string): readonly string[] =>
     execFileSync('psql', ['-XqAt', '-c', sql], { env: { ...process.env, ...env }, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
       .split('\n')

@@ -164,6 +164,16 @@ export const createProgram = (): Command => {
   const invalidInputExitCode = 2
 
   program
+    .command('sync')
+    .description('Bring PostgreSQL tables up to date with a running service. See docs/how-to/load-a-warehouse.md')
+    .requiredOption('--service <url>', 'the URL of the service')
+    .requiredOption('--key-file <file>', 'a file that contains an API key with the rooms:read and events:read scopes')
+    .requiredOption('--to <url>', 'postgres://USER@HOST/DATABASE. The PG* variables supply the password and any omitted part')
+    .option('--schema <name>', 'the schema of the tables', 'room_ledger')
+    .option('--follow', 'keep running, and copy each change')
+    .action(lazy(async () => (await import('./sync/sync.js')).sync))
+
+  program
     .command('export')
     .description('Export events from a running service to a file (resumable). See docs/how-to/verify-an-export.md')
     .requiredOption('--url <url>', 'the URL of the service')

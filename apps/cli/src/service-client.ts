@@ -141,7 +141,7 @@ export const parseUrlOption = ([option, text]: NamedOptionValue<string>): string
  * Throws if a proxy setting is invalid, so that requests do not silently bypass the proxy. An unreadable `.env` file is ignored, because
  * that file is optional.
  */
-const assertValidProxySettings = (): void => {
+export const assertValidProxySettings = (): void => {
   try {
     loadProxySettings()
   } catch (error) {
@@ -151,7 +151,8 @@ const assertValidProxySettings = (): void => {
   }
 }
 
-const readSecret = ([option, source]: NamedOptionValue<string>): string => {
+/** @throws UserError that names the option if the secret cannot be read */
+export const readSecret = ([option, source]: NamedOptionValue<string>): string => {
   const text = (option === '--key-env' ? (process.env[source] ?? '') : readFileOption([option, source])).trim()
   // Users often pass `API_KEYS_FILE` by mistake. It is a JSON array that contains hashes, not secrets.
   if (!/^[\x21-\x7e]+$/.test(text) || text.startsWith('[')) {

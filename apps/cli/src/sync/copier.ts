@@ -1,0 +1,211 @@
+import { Readable } from 'node:stream'
+import { isDeepStrictEqual } from 'node:util'
+import { LedgerError, type FeedEvent } from '#client'
+import type { ProgressCallback } from '../progress.js'
+import type { Database } from './database.js'
+import type { LedgerSource, ListFilter } from './ledger-source.js'
+import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
+import { assertSameLedger } from './prepare-schema.js'
+import { getEventVersion, Tables } from './tables.js'
+
+/** The IDs of this many rooms fit in any proxy's limit for a URL. */
+const staleRoomsPerTransaction = 20
+
+export interface CopierDeps {
+  readonly source: LedgerSource
+  readonly database: Database
+  /** Runs one step, and shows how many items it has copied. */
+  readonly showProgress: (step: string, unit: string, work: (advance: ProgressCallback) => Promise<void>) => Promise<void>
+}
+
+/** An erasure, a retention batch, a restore, or an upgrade began while rows were being read. */
+class LedgerChangedError extends Error {}
+
+/**
+ * Copies the service's rows to the tables. Three rules keep the copy correct after an interruption at any point:
+ * - Each page is committed together with the position.
+ * - A page is committed only if the ledger was not rewritten while the page was read.
+ * - The rooms that a rewrite or a restore may have changed are marked as stale, and then replaced a few at a time.
+ */
+export class Copier {
+  readonly #deps: CopierDeps
+  readonly #tables: Tables
+  #storedPosition: SyncPosition | null
+
+  constructor(deps: CopierDeps, position: SyncPosition | null) {
+    this.#deps = deps
+    this.#tables = new Tables(deps.database)
+    this.#storedPosition = position
+  }
+
+  /** Brings the tables up to date. Returns the number of callbacks that the service has accepted but not recorded yet. */
+  async catchUp(): Promise<number> {
+    for (;;) {
+      try {
+        await this.#applyStatus()
+        await this.#finishPoll()
+        await this.#copyFeed()
+        await this.#reloadStaleRooms()
+        const inboxBacklog = await this.#beginPoll()
+        await this.#finishPoll()
+        await this.#commit({}, async () => {
+          await this.#tables.replaceCoverage(await this.#deps.source.readCoverage())
+          await this.#tables.markUpToDate()
+        })
+        return inboxBacklog
+      } catch (error) {
+        if (!(error instanceof LedgerChangedError)) {
+          throw error
+        }
+      }
+    }
+  }
+
+  /** Returns when the feed has new events, or after `seconds`. It ignores a failure, because `catchUp` handles the cause. */
+  waitForEvents(seconds: number): Promise<void> {
+    return this.#deps.source.waitForEvents(this.#position.feedCursor, seconds).catch(() => undefined)
+  }
+
+  get #position(): SyncPosition {
+    return this.#storedPosition!
+  }
+
+  /** Notes what must be copied again because of the changes that the feed does not report. */
+  async #applyStatus(): Promise<void> {
+    const { source } = this.#deps
+    const known = this.#storedPosition?.status
+    if (isDeepStrictEqual(known, await source.readStatus())) {
+      return
+    }
+    const status = await source.readStatus({ waitForRewrites: true })
+    assertSameLedger(this.#storedPosition, status.ledgerId)
+    if (!known || status.restoredAt !== known.restoredAt || status.rewrites < known.rewrites) {
+      return this.#commit({ ...startPosition, status }, () => this.#tables.markAllRoomsStale())
+    }
+    const afterUpgrade = status.version === known.version ? {} : { changedSince: beginningOfTime, unfinishedPoll: null }
+    await this.#commit({ ...afterUpgrade, status }, async () => {
+      await this.#tables.markRoomsWithoutEventsStale()
+      if (status.retentionBatches !== known.retentionBatches && status.expiredBefore !== null) {
+        await this.#tables.markOldRoomsStale(status.expiredBefore)
+      }
+    })
+  }
+
+  async #copyFeed(): Promise<void> {
+    try {
+      await this.#deps.showProgress('Copying', 'events', async (advance) => {
+        for await (const { events, cursor } of readAhead(this.#deps.source.readFeed(this.#position.feedCursor))) {
+          await this.#addEvents(events, cursor)
+          advance(events.length)
+        }
+      })
+    } catch (error) {
+      const { cause } = error as Error
+      if (!(cause instanceof LedgerError && cause.type === '/problems/cursor-not-in-ledger')) {
+        throw error
+      }
+      // The store has lost events without knowing it, for example because its disk was restored from a snapshot.
+      await this.#commit(startPosition, () => this.#tables.markAllRoomsStale())
+      throw new LedgerChangedError()
+    }
+  }
+
+  #addEvents(events: readonly FeedEvent[], feedCursor: string): Promise<void> {
+    // An event is older than the last poll if the service's clock was set back.
+    const [changedSince] = [this.#position.changedSince, ...events.map(({ recordedtime }) => recordedtime)].toSorted()
+    const notices = events.filter((event) => event.type === 'room-ledger.SubjectErased')
+    return this.#commit({ feedCursor, changedSince }, async () => {
+      await this.#tables.addEvents(events)
+      if (notices.length > 0) {
+        await this.#tables.markErasedRoomsStale(notices)
+      }
+    })
+  }
+
+  #reloadStaleRooms(): Promise<void> {
+    return this.#deps.showProgress('Reloading', 'rooms', async (advance) => {
+      for (;;) {
+        const roomIds = await this.#tables.listStaleRooms(staleRoomsPerTransaction)
+        if (roomIds.length === 0) {
+          return
+        }
+        await this.#commit({}, () => this.#reloadRooms(roomIds))
+        advance(roomIds.length)
+      }
+    })
+  }
+
+  async #reloadRooms(roomIds: string[]): Promise<void> {
+    const { source } = this.#deps
+    for (const roomId of roomIds) {
+      await this.#reloadEvents(roomId)
+    }
+    await this.#tables.clearRooms(roomIds)
+    // The API ignores a blank filter value, so a room whose ID is only spaces is found by reading all rooms.
+    const filter = { recordedSince: beginningOfTime, roomId: roomIds.some((roomId) => roomId.trim() === '') ? undefined : roomIds }
+    for await (const { items } of source.readRooms(filter)) {
+      await this.#tables.replaceRooms(items)
+    }
+    for await (const { items } of source.readBroadcasts(filter)) {
+      await this.#tables.replaceBroadcasts(items)
+    }
+  }
+
+  /** Writes only the differences, because retention makes a long-lived room stale every day. */
+  async #reloadEvents(roomId: string): Promise<void> {
+    const unconfirmed = await this.#tables.readEventVersions(roomId)
+    for await (const { events } of this.#deps.source.readFeed('start', roomId)) {
+      const changed = events.filter((event) => event.subject === roomId && unconfirmed.get(event.id) !== getEventVersion(event))
+      await this.#tables.deleteEvents(changed.map(({ id }) => id))
+      await this.#tables.addEvents(changed)
+      events.forEach(({ id }) => unconfirmed.delete(id))
+    }
+    await this.#tables.deleteEvents([...unconfirmed.keys()])
+  }
+
+  async #beginPoll(): Promise<number> {
+    const { recordedUntil = beginningOfTime, inboxBacklog = 0 } = await this.#deps.source.readPollMarks()
+    await this.#commit({ changedSince: recordedUntil, unfinishedPoll: { list: 'rooms', recordedSince: this.#position.changedSince } })
+    return inboxBacklog
+  }
+
+  async #finishPoll(): Promise<void> {
+    const { source } = this.#deps
+    await this.#copyList('rooms', source.readRooms.bind(source), (items) => this.#tables.replaceRooms(items))
+    await this.#copyList('broadcasts', source.readBroadcasts.bind(source), (items) => this.#tables.replaceBroadcasts(items))
+  }
+
+  async #copyList<Item>(
+    list: Poll['list'],
+    readPages: (filter: ListFilter) => AsyncGenerator<{ readonly items: Item[]; readonly nextCursor: string | null }>,
+    write: (items: Item[]) => Promise<void>,
+  ): Promise<void> {
+    const poll = this.#position.unfinishedPoll
+    if (poll?.list !== list) {
+      return
+    }
+    const { recordedSince, cursor } = poll
+    const afterLastPage: Poll | null = list === 'rooms' ? { list: 'broadcasts', recordedSince } : null
+    await this.#deps.showProgress('Copying', list, async (advance) => {
+      for await (const { items, nextCursor } of readAhead(readPages({ recordedSince, cursor }))) {
+        await this.#commit({ unfinishedPoll: nextCursor === null ? afterLastPage : { ...poll, cursor: nextCursor } }, () => write(items))
+        advance(items.length)
+      }
+    })
+  }
+
+  async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
+    const position = { ...this.#position, ...change }
+    await this.#deps.database.inTransaction(async () => {
+      await write?.()
+      await this.#tables.savePosition(position)
+      if (!isDeepStrictEqual(position.status, await this.#deps.source.readStatus())) {
+        throw new LedgerChangedError()
+      }
+    })
+    this.#storedPosition = position
+  }
+}
+
+/** Fetches the next page while PostgreSQL stores the current one. */
+const readAhead = <Page>(pages: AsyncIterable<Page>): AsyncIterable<Page> => Readable.from(pages, { highWaterMark: 1 })

@@ -1,0 +1,138 @@
+import {
+  createLedgerClient,
+  isRetryableStatus,
+  LedgerConnectionError,
+  LedgerError,
+  type LedgerClient,
+  type OperationResult,
+  type Schemas,
+} from '#client'
+import { onAirEventTypes, roomEventTypes } from '#room'
+import { getErrorCode } from '../run-command.js'
+import { assertValidProxySettings, parseUrlOption, readSecret } from '../service-client.js'
+import { SyncError } from './sync-error.js'
+
+const types = [...roomEventTypes, ...onAirEventTypes]
+const limit = 500
+const requestTimeoutMs = 60_000
+const endOfTime = '2999-01-01T00:00:00.000Z'
+
+type EventsPage = OperationResult<'listEvents'>
+type Scope = 'events:read' | 'rooms:read'
+
+export interface ListFilter {
+  readonly recordedSince: string
+  readonly roomId?: string[] | undefined
+  readonly cursor?: string | undefined
+}
+
+/** The requests that `sync` sends to the service. Every method can throw SyncError. */
+export class LedgerSource {
+  readonly #url: string
+  readonly #keyFile: string
+  readonly #client: LedgerClient
+  readonly #stopSignal: AbortSignal
+
+  /** @throws UserError if the URL or the key file is invalid */
+  constructor(service: string, keyFile: string, stopSignal: AbortSignal) {
+    this.#url = parseUrlOption(['--service', service])
+    this.#keyFile = keyFile
+    this.#stopSignal = stopSignal
+    assertValidProxySettings()
+    // Redirects are not followed, so that the key never reaches another URL.
+    const send = (request: Request): Promise<Response> => fetch(request, { redirect: 'manual' })
+    this.#client = createLedgerClient({ url: this.#url, apiKey: readSecret(['--key-file', keyFile]), fetch: send })
+  }
+
+  /** Checks the URL and both scopes, and returns the ledger's ID. */
+  async checkAccess(): Promise<string> {
+    const { ledgerId } = await this.readStatus()
+    await this.#send('rooms:read', (options) => this.#client.listRooms({ limit: 1 }, options))
+    return ledgerId
+  }
+
+  readStatus({ waitForRewrites = false } = {}): Promise<Schemas['FeedStatus']> {
+    return this.#send('events:read', (options) => this.#client.getFeedStatus({ waitForRewrites }, options))
+  }
+
+  /** Yields the feed up to its present end. */
+  async *readFeed(after: string, roomId?: string): AsyncGenerator<EventsPage> {
+    let page: EventsPage | undefined
+    do {
+      page = await this.#listEvents({ after: page?.cursor ?? after, roomId, limit, include: 'hasMore' })
+      yield page
+    } while (page.hasMore)
+  }
+
+  async waitForEvents(after: string, seconds: number): Promise<void> {
+    await this.#listEvents({ after, limit: 1, wait: seconds })
+  }
+
+  /** Returns the `recordedSince` that selects every later change, or undefined if there are no rooms, and the size of the inbox. */
+  async readPollMarks(): Promise<Pick<Schemas['RoomsPage'], 'recordedUntil' | 'inboxBacklog'>> {
+    const request = { recordedSince: endOfTime, limit: 1 }
+    const { recordedUntil, inboxBacklog } = await this.#send('rooms:read', (options) => this.#client.listRooms(request, options))
+    return { recordedUntil: recordedUntil === endOfTime ? undefined : recordedUntil, inboxBacklog }
+  }
+
+  readRooms(filter: ListFilter): AsyncGenerator<Schemas['RoomsPage']> {
+    return this.#readList(filter.cursor, (cursor, options) => this.#client.listRooms({ ...filter, sort: 'roomId', limit, cursor }, options))
+  }
+
+  /** A broadcast that moves between pages has changed since the poll began, so the next poll returns it. */
+  readBroadcasts(filter: ListFilter): AsyncGenerator<Schemas['BroadcastsPage']> {
+    return this.#readList(filter.cursor, (cursor, options) =>
+      this.#client.listBroadcasts({ ...filter, sort: 'startedAt', include: 'details', limit, cursor }, options),
+    )
+  }
+
+  async readCoverage(): Promise<Pick<Schemas['CoveragePage'], 'since' | 'items'>> {
+    const pages = await this.#send('rooms:read', (options) => Array.fromAsync(this.#client.pages('listCoverageGaps', { limit }, options)))
+    return { since: pages[0]!.since, items: pages.flatMap(({ items }) => items) }
+  }
+
+  #listEvents(params: Parameters<LedgerClient['listEvents']>[0]): Promise<EventsPage> {
+    return this.#send('events:read', (options) => this.#client.listEvents({ ...params, types }, options))
+  }
+
+  async *#readList<Page extends { readonly nextCursor: string | null; readonly indexLag?: number }>(
+    from: string | undefined,
+    readPage: (cursor: string | undefined, options: { signal: AbortSignal }) => Promise<Page>,
+  ): AsyncGenerator<Page> {
+    let cursor = from
+    do {
+      const page = await this.#send('rooms:read', readPage.bind(undefined, cursor))
+      if (page.indexLag !== undefined) {
+        throw new SyncError("--service: the service's room index has not caught up yet.", { isTemporary: true })
+      }
+      yield page
+      cursor = page.nextCursor ?? undefined
+    } while (cursor !== undefined)
+  }
+
+  async #send<Result>(scope: Scope, request: (options: { signal: AbortSignal }) => Promise<Result>): Promise<Result> {
+    const timeout = AbortSignal.timeout(requestTimeoutMs)
+    try {
+      return await request({ signal: AbortSignal.any([this.#stopSignal, timeout]) })
+    } catch (error) {
+      if (error instanceof LedgerError) {
+        throw new SyncError(this.#explain(error, scope), { isTemporary: isRetryableStatus(error.status), cause: error })
+      }
+      if (error instanceof LedgerConnectionError || timeout.aborted) {
+        const code = getErrorCode((error as Error).cause ?? error)
+        throw new SyncError(`--service: no response from ${this.#url} (${code})`, { isTemporary: true, cause: error })
+      }
+      throw error
+    }
+  }
+
+  #explain({ status, problem, message }: LedgerError, scope: Scope): string {
+    if (status === 404 || (!problem && !isRetryableStatus(status))) {
+      return `--service: ${this.#url} is not a Room Ledger service of version 0.4.0 or later (HTTP ${status})`
+    }
+    if (status === 401) {
+      return `--key-file: the service rejected the key in ${this.#keyFile}`
+    }
+    return status === 403 ? `--key-file: the key in ${this.#keyFile} does not have the ${scope} scope` : `--service: ${message}`
+  }
+}

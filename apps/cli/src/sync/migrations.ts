@@ -1,0 +1,69 @@
+/**
+ * The statements that bring the tables from each format to the next. The tables are a released interface, so add a migration instead of
+ * editing one. A column is filled from the API field of the same name.
+ *
+ * Accounts have hash indexes, because the vendor does not limit their length, and a B-tree rejects long values.
+ */
+export const migrations: readonly string[] = [
+  `
+  CREATE TABLE events (
+    id text COLLATE "C" PRIMARY KEY, type text, subject text, time timestamptz, notbefore timestamptz, recordedtime timestamptz,
+    revision integer, life integer, origin text, imported boolean, timesource text, authtype text, authid text, correlationid text,
+    causationid text, operationid text, attribution text, erasureid text, source text, cursor text COLLATE "C", data jsonb
+  );
+  CREATE INDEX ON events (subject);
+  CREATE INDEX ON events (time);
+  CREATE INDEX events_cursor_idx ON events (left(cursor, 24));
+
+  CREATE TABLE rooms (
+    room_id text PRIMARY KEY, life integer, status text, origin text, owner text, admins text[], info jsonb, metadata jsonb,
+    created_at timestamptz, updated_at timestamptz, destroyed_at timestamptz, destroyed_within jsonb, destroy_cause text,
+    statistics jsonb, statistics_source text, flags text[], pending_operations jsonb, vendor_heard_at timestamptz, erasures integer,
+    revision integer, position text
+  );
+  CREATE INDEX ON rooms (status);
+  CREATE INDEX ON rooms USING hash (owner);
+
+  CREATE TABLE broadcasts (
+    room_id text, life integer, room_name text, status text, started_at timestamptz, started_within jsonb, ended_at timestamptz,
+    ended_within jsonb, seconds double precision, seconds_at_least double precision, cause text, owners jsonb, statistics jsonb,
+    statistics_source text, uncertain boolean, includes_idle_time boolean, on_air jsonb, on_air_seconds double precision,
+    on_air_warnings text[], recorded_at timestamptz, PRIMARY KEY (room_id, life)
+  );
+  CREATE INDEX ON broadcasts (status);
+  CREATE INDEX ON broadcasts (started_at);
+  CREATE INDEX ON broadcasts (ended_at);
+
+  CREATE TABLE ownerships (
+    room_id text, life integer, account text, since timestamptz, since_within jsonb, until timestamptz, until_within jsonb,
+    link text, time_source text, event_id text
+  );
+  CREATE INDEX ON ownerships (room_id, life);
+  CREATE INDEX ON ownerships (until);
+  CREATE INDEX ON ownerships USING hash (account);
+
+  CREATE TABLE owner_changes (
+    room_id text, life integer, room_name text, at timestamptz, "from" text, "to" text, last_known_owner text, since timestamptz,
+    since_within jsonb, until timestamptz, until_within jsonb, occurred_after timestamptz, claimed_at timestamptz, time_source text,
+    source text, imported boolean, actor jsonb, operation_id text, attribution text, requested_by jsonb, reason text, link text,
+    late boolean, recorded_at timestamptz, event_id text, position text
+  );
+  CREATE INDEX ON owner_changes (room_id, life);
+  CREATE INDEX ON owner_changes (at);
+
+  CREATE TABLE on_air (
+    room_id text, life integer, account text, seat bigint, since timestamptz, since_within jsonb, until timestamptz, until_within jsonb,
+    ended_by text
+  );
+  CREATE INDEX ON on_air (room_id, life);
+  CREATE INDEX ON on_air (until);
+  CREATE INDEX ON on_air USING hash (account);
+
+  CREATE TABLE coverage_gaps ("from" timestamptz, "to" timestamptz, cause text);
+  CREATE INDEX ON coverage_gaps ("from");
+
+  CREATE TABLE sync_stale_rooms (room_id text PRIMARY KEY);
+  CREATE TABLE sync_state (format integer NOT NULL, position jsonb, synced_at timestamptz, coverage_since timestamptz);
+  INSERT INTO sync_state (format) VALUES (0);
+  `,
+]

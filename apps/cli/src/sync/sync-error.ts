@@ -1,0 +1,11 @@
+/** A failure of the service or of PostgreSQL. The message names the option to check, and contains no secret. */
+export class SyncError extends Error {
+  override readonly name = 'SyncError'
+  /** True if a later attempt may succeed without anyone's help. */
+  readonly isTemporary: boolean
+
+  constructor(message: string, { isTemporary = false, ...options }: ErrorOptions & { readonly isTemporary?: boolean } = {}) {
+    super(message, options)
+    this.isTemporary = isTemporary
+  }
+}

@@ -1,0 +1,127 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { backoffDelay } from '#async'
+import { createProgressReporter } from '../progress.js'
+import { formatCount, print, printError, UserError } from '../run-command.js'
+import { assertPostgresUrl } from './connect-postgres.js'
+import { Copier, type CopierDeps } from './copier.js'
+import { Database } from './database.js'
+import { LedgerSource } from './ledger-source.js'
+import { prepareSchema } from './prepare-schema.js'
+import { SyncError } from './sync-error.js'
+
+const maxSchemaBytes = 63
+const retryPolicy = { initialMs: 500, maxMs: 15_000 }
+/** Without `--follow`, the command gives up after this many retries without progress, which take at least 30 s. */
+const maxRetries = 6
+const minItemsOfProgress = 20
+/** With `--follow`, the pause collects a busy feed's events into pages. The wait limits how late retention and coverage gaps arrive. */
+const followPauseMs = 1_000
+const followWaitSeconds = 4
+const resumeHint = 'Run the same command again to resume where it stopped.'
+
+export interface SyncOptions {
+  readonly service: string
+  readonly keyFile: string
+  readonly to: string
+  readonly schema: string
+  readonly follow?: boolean
+}
+
+/** Brings PostgreSQL tables up to date with a running service. See docs/reference/warehouse.md. */
+export const sync = async (options: SyncOptions): Promise<void> => {
+  assertPostgresUrl(options.to)
+  if (options.schema.trim() === '' || Buffer.byteLength(options.schema) > maxSchemaBytes) {
+    throw new UserError(`--schema must have 1 to ${maxSchemaBytes} bytes`)
+  }
+  const stopping = new AbortController()
+  const stop = (): void => stopping.abort()
+  process.once('SIGINT', stop).once('SIGTERM', stop)
+  try {
+    await new SyncRun(options, stopping.signal).run()
+  } finally {
+    process.off('SIGINT', stop).off('SIGTERM', stop)
+  }
+}
+
+/** Keeps the command going through outages of the service and of PostgreSQL. */
+class SyncRun {
+  readonly #options: SyncOptions
+  readonly #signal: AbortSignal
+  readonly #source: LedgerSource
+  /** A failure before the first connection to both is more likely a wrong option than an outage, so it is not retried. */
+  #hasConnected = false
+  #hasCaughtUp = false
+  #failures = 0
+
+  constructor(options: SyncOptions, signal: AbortSignal) {
+    this.#options = options
+    this.#signal = signal
+    this.#source = new LedgerSource(options.service, options.keyFile, signal)
+  }
+
+  async run(): Promise<void> {
+    while (!this.#signal.aborted) {
+      try {
+        return await this.#connectAndCopy()
+      } catch (error) {
+        if (!this.#signal.aborted) {
+          await this.#waitToRetry(error)
+        }
+      }
+    }
+    if (!this.#hasCaughtUp) {
+      throw new Error(`Stopped before the tables were up to date. ${resumeHint}`)
+    }
+  }
+
+  async #connectAndCopy(): Promise<void> {
+    const { to, schema, follow } = this.#options
+    const ledgerId = await this.#source.checkAccess()
+    await using database = await Database.connect(to)
+    const position = await prepareSchema(database, schema, ledgerId)
+    this.#hasConnected = true
+    const copier = new Copier({ source: this.#source, database, showProgress: this.#showProgress }, position)
+
+    const inboxBacklog = await copier.catchUp()
+    this.#hasCaughtUp = true
+    print(`The tables in ${schema} are up to date.${follow ? ' Following the ledger.' : ''}\n`)
+    if (inboxBacklog > 0) {
+      printError(`They lack ${formatCount(inboxBacklog, 'callback')} that the service has not recorded from its inbox yet.`)
+    }
+    if (!follow) {
+      return
+    }
+    for (;;) {
+      await sleep(followPauseMs, undefined, { signal: this.#signal })
+      await copier.waitForEvents(followWaitSeconds)
+      await copier.catchUp()
+    }
+  }
+
+  readonly #showProgress: CopierDeps['showProgress'] = (step, unit, work) =>
+    createProgressReporter(process.stderr, unit)(step, undefined, (advance) =>
+      work((count) => {
+        // Each attempt copies the newest rooms again, so only a large step shows that the cause of the failures has ended.
+        if (this.#hasCaughtUp || count! >= minItemsOfProgress) {
+          this.#failures = 0
+        }
+        if (!this.#hasCaughtUp) {
+          advance(count)
+        }
+      }),
+    )
+
+  async #waitToRetry(failure: unknown): Promise<void> {
+    if (!(failure instanceof SyncError && failure.isTemporary && this.#hasConnected)) {
+      throw failure
+    }
+    this.#hasCaughtUp = false
+    this.#failures += 1
+    if (this.#failures > maxRetries && !this.#options.follow) {
+      throw new Error(`${failure.message}\n${resumeHint}`, { cause: failure })
+    }
+    const delayMs = backoffDelay(this.#failures, retryPolicy)
+    printError(`${failure.message}\nRetrying in ${delayMs / 1000} s.`)
+    await sleep(delayMs, undefined, { signal: this.#signal }).catch(() => undefined)
+  }
+}

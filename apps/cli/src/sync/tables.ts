@@ -1,0 +1,146 @@
+import type { FeedEvent, Schemas } from '#client'
+import type { Database } from './database.js'
+import type { SyncPosition } from './position.js'
+import { serializeRows } from './serialize-rows.js'
+
+/** The tables whose rows each belong to one broadcast. */
+const broadcastTables = ['broadcasts', 'ownerships', 'owner_changes', 'on_air']
+const growingDurations = { secondsAtLeast: null, onAir: null, onAirSeconds: null }
+/** This many characters of an event's cursor survive an erasure. */
+const cursorPrefixLength = 24
+const livesParameter = 'unnest($1::text[], $2::integer[]) AS changed (room_id, life)'
+
+/** Identifies the content of an event. An erasure changes its `erasureid`, and an event that is recorded again has a new cursor. */
+export const getEventVersion = ({ cursor, erasureid = '' }: FeedEvent): string => cursor + erasureid
+
+/** The statements that change the warehouse. Call them inside a transaction. */
+export class Tables {
+  readonly #database: Database
+
+  constructor(database: Database) {
+    this.#database = database
+  }
+
+  async savePosition(position: SyncPosition): Promise<void> {
+    await this.#database.query('UPDATE sync_state SET position = $1', JSON.stringify(position))
+  }
+
+  /** Skips the events that the table already has. */
+  addEvents(events: readonly FeedEvent[]): Promise<void> {
+    return this.#insert('events', events, 'ON CONFLICT (id) DO NOTHING')
+  }
+
+  async deleteEvents(ids: readonly string[]): Promise<void> {
+    await this.#database.query('DELETE FROM events WHERE id = ANY ($1)', ids)
+  }
+
+  /** Returns what `getEventVersion` returned for each stored event of the room, by event ID. */
+  async readEventVersions(roomId: string): Promise<Map<string, string>> {
+    const sql = 'SELECT id, concat(cursor, erasureid) AS version FROM events WHERE subject = $1'
+    const rows = await this.#database.query<{ id: string; version: string }>(sql, roomId)
+    return new Map(rows.map(({ id, version }) => [id, version]))
+  }
+
+  async replaceRooms(rooms: readonly Schemas['ListedRoom'][]): Promise<void> {
+    const roomIds = rooms.map(({ roomId }) => roomId)
+    await this.#database.query('DELETE FROM rooms WHERE room_id = ANY ($1)', roomIds)
+    await this.#insert('rooms', rooms)
+    // A late fact can merge two broadcasts, so that the last number is no longer used.
+    await this.#deleteBroadcasts(rooms, '>')
+  }
+
+  /** @param broadcasts Items that were listed with `include=details`. */
+  async replaceBroadcasts(broadcasts: readonly Schemas['Broadcast'][]): Promise<void> {
+    const rowsByTable = {
+      broadcasts: broadcasts.map(({ ownerships: _ownerships, ownerChanges: _changes, onAirPeriods: _periods, ...broadcast }) =>
+        broadcast.status === 'live' ? { ...broadcast, ...growingDurations } : broadcast,
+      ),
+      ownerships: broadcasts.flatMap(({ ownerships }) => ownerships!),
+      owner_changes: broadcasts.flatMap(({ ownerChanges }) => ownerChanges!),
+      on_air: broadcasts.flatMap(({ roomId, onAirPeriods }) => onAirPeriods!.map((period) => ({ roomId, ...period }))),
+    }
+    await this.#deleteBroadcasts(broadcasts, '=')
+    for (const [table, rows] of Object.entries(rowsByTable)) {
+      await this.#insert(table, rows)
+    }
+  }
+
+  /** Writes only the differences, because `--follow` calls this every few seconds. */
+  async replaceCoverage({ since, items }: Pick<Schemas['CoveragePage'], 'since' | 'items'>): Promise<void> {
+    await this.#database.query(
+      `WITH listed AS (SELECT * FROM json_populate_recordset(NULL::coverage_gaps, $1)),
+         deleted AS (DELETE FROM coverage_gaps WHERE coverage_gaps::text NOT IN (SELECT listed::text FROM listed))
+       INSERT INTO coverage_gaps SELECT * FROM listed EXCEPT SELECT * FROM coverage_gaps`,
+      serializeRows(items),
+    )
+    await this.#database.query('UPDATE sync_state SET coverage_since = $1', since)
+  }
+
+  async markUpToDate(): Promise<void> {
+    await this.#database.query('UPDATE sync_state SET synced_at = now()')
+  }
+
+  markAllRoomsStale(): Promise<void> {
+    return this.#markStale('SELECT subject FROM events UNION SELECT room_id FROM rooms UNION SELECT room_id FROM broadcasts')
+  }
+
+  /** Marks the rooms that `SubjectErased` events report, also under the IDs that they had before the erasure. */
+  markErasedRoomsStale(notices: readonly FeedEvent<'SubjectErased'>[]): Promise<void> {
+    return this.#markStale(
+      `SELECT subject FROM events WHERE left(cursor, ${cursorPrefixLength}) = ANY ($1) UNION SELECT unnest($2::text[])`,
+      notices.flatMap(({ data }) => data.cursors ?? []).map((cursor) => cursor.slice(0, cursorPrefixLength)),
+      notices.map(({ subject }) => subject),
+    )
+  }
+
+  /** A poll can copy a room before its first event. If that room is then renamed, no notice leads to its old ID. */
+  markRoomsWithoutEventsStale(): Promise<void> {
+    return this.#markStale(
+      `SELECT room_id FROM (SELECT room_id FROM rooms UNION SELECT room_id FROM broadcasts) AS known
+       WHERE NOT EXISTS (SELECT FROM events WHERE subject = room_id)`,
+    )
+  }
+
+  /** Retention does not say which rooms it changed. Holds and the retention scope keep some of these rooms as they are. */
+  markOldRoomsStale(expiredBefore: string): Promise<void> {
+    return this.#markStale(
+      `SELECT subject FROM events WHERE time < $1
+       UNION SELECT room_id FROM broadcasts WHERE coalesce(started_at, (started_within ->> 'by')::timestamptz) < $1`,
+      expiredBefore,
+    )
+  }
+
+  async listStaleRooms(limit: number): Promise<string[]> {
+    const rows = await this.#database.query<{ room_id: string }>('SELECT room_id FROM sync_stale_rooms LIMIT $1', limit)
+    return rows.map((row) => row.room_id)
+  }
+
+  /** Deletes everything about the rooms except their events. */
+  async clearRooms(roomIds: readonly string[]): Promise<void> {
+    for (const table of ['sync_stale_rooms', 'rooms', ...broadcastTables]) {
+      await this.#database.query(`DELETE FROM ${table} WHERE room_id = ANY ($1)`, roomIds)
+    }
+  }
+
+  async #markStale(selectRoomIds: string, ...values: unknown[]): Promise<void> {
+    await this.#database.query(`INSERT INTO sync_stale_rooms ${selectRoomIds} ON CONFLICT DO NOTHING`, ...values)
+  }
+
+  async #deleteBroadcasts(lives: readonly { readonly roomId: string; readonly life: number }[], comparison: '=' | '>'): Promise<void> {
+    for (const table of broadcastTables) {
+      await this.#database.query(
+        `DELETE FROM ${table} AS stored USING ${livesParameter}
+         WHERE stored.room_id = changed.room_id AND stored.life ${comparison} changed.life`,
+        lives.map(({ roomId }) => roomId),
+        lives.map(({ life }) => life),
+      )
+    }
+  }
+
+  async #insert(table: string, items: readonly object[], onConflict = ''): Promise<void> {
+    if (items.length > 0) {
+      const sql = `INSERT INTO ${table} SELECT * FROM json_populate_recordset(NULL::${table}, $1) ${onConflict}`
+      await this.#database.query(sql, serializeRows(items))
+    }
+  }
+}

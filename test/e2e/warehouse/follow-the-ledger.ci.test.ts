@@ -1,0 +1,185 @@
+import { randomBytes } from 'node:crypto'
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { generateActivity } from '../../support/activity/generate-activity.js'
+import { activitySettings, importActivity } from '../../support/activity.js'
+import { eventually } from '../../support/eventually.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { startPostgres, type Postgres } from '../../support/postgres.js'
+import { startRequestHook } from '../../support/request-hook.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { startRestorableWorld } from '../../support/restore-steps.js'
+import { openWarehouse, readExpectedTables } from '../../support/warehouse.js'
+
+withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of the ledger', () => {
+  let postgres: Postgres
+  beforeAll(async () => void (postgres = await startPostgres()))
+  afterAll(() => postgres.close())
+
+  const setUp = async () => {
+    const ledger = await startRestorableWorld()
+    const warehouse = await openWarehouse(postgres)
+    onTestFinished(warehouse[Symbol.asyncDispose])
+    const syncAndCompare = async (beforeResponse = (_url: URL): unknown => undefined) => {
+      using hook = await startRequestHook(ledger.world.url, beforeResponse)
+      await warehouse.sync({ url: hook.url, secret: ledger.world.secret })
+      const tables = await warehouse.readTables()
+      expect(tables).toEqual(await readExpectedTables(ledger.world))
+      return JSON.stringify(tables)
+    }
+    return { ...ledger, warehouse, syncAndCompare }
+  }
+
+  it('corrects the rows when callbacks arrive in a random order', async () => {
+    const { world, syncAndCompare } = await setUp()
+    await world.restart(activitySettings)
+    const bodies = Array.from(generateActivity({ hosts: 5, days: 6, includeGifts: false, until: Date.UTC(2026, 2) }), ({ body }) => body)
+    const [shuffled] = fc.sample(fc.shuffledSubarray(bodies, { minLength: bodies.length }), { seed: 1, numRuns: 1 })
+
+    expect(shuffled.length).toBeGreaterThan(100)
+    await syncAndCompare()
+    while (shuffled.length > 0) {
+      await sendCallbacks(world, ...shuffled.splice(0, Math.max(15, shuffled.length / 2)))
+      await syncAndCompare()
+    }
+  })
+
+  it('corrects an earlier broadcast when a late destroy shows that its last events belong to the next one', async () => {
+    const { world, warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
+    const start = Date.now() - 3_600_000
+    const update = (EventTime) => ({
+      CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
+      RoomInfo: { RoomId: 'r', RoomName: 'x' },
+      EventTime,
+    })
+    await sendCallbacks(world, buildDestroyCallback('r', start), update(start + 600_000), update(start + 700_000))
+    await recordOldBroadcast('other', 'ben')
+    await syncAndCompare()
+
+    await sendCallbacks(world, buildDestroyCallback('r', start + 800_000))
+    await syncAndCompare()
+
+    expect(await warehouse.query(`SELECT count(*) FROM broadcasts WHERE room_id = 'r'`)).toEqual([{ count: 2 }])
+  })
+
+  it('resumes a killed first load after the last committed page', async () => {
+    const { world, warehouse, syncAndCompare } = await setUp()
+    await world.restart(activitySettings)
+    await importActivity(world, { hosts: 12, days: 12, includeGifts: false })
+    let pageCount = 0
+    using hook = await startRequestHook(world.url, async ({ pathname }) => {
+      if (pathname === '/v1/events' && (pageCount += 1) === 2) {
+        await eventually(async () => (await warehouse.query('SELECT FROM events')).length === 500)
+        program.kill('SIGKILL')
+      }
+    })
+    const program = warehouse.start({ url: hook.url, secret: world.secret })
+    expect(await program.ended).toMatchObject({ signal: 'SIGKILL' })
+
+    const positions: unknown[] = []
+    await syncAndCompare(({ searchParams }) => positions.push(searchParams.get('after')))
+
+    expect(positions).not.toContain('start')
+  })
+
+  it('reads only the affected rooms again after an erasure', async () => {
+    const { recordOldBroadcast, erase, syncAndCompare } = await setUp()
+    await recordOldBroadcast('live_annabelle', 'annabelle')
+    await recordOldBroadcast('shared', 'ben', 'annabelle', 'carla')
+    await recordOldBroadcast('unrelated', 'ben')
+    expect(await syncAndCompare()).toContain('annabelle')
+    await erase('annabelle')
+
+    const reread: string[] = []
+    const tables = await syncAndCompare(
+      ({ searchParams }) => searchParams.get('after') === 'start' && reread.push(searchParams.get('roomId')),
+    )
+
+    expect(tables).not.toContain('annabelle')
+    expect(reread.toSorted()).toEqual(['live_annabelle', 'live_erased:1', 'shared'])
+  })
+
+  it.each(['/v1/events', '/v1/broadcasts', '/v1/coverage'])('includes an erasure that overtakes the response of %s', async (path) => {
+    const { recordOldBroadcast, erase, syncAndCompare } = await setUp()
+    let recording, erasure
+
+    // The room appears after the feed was read, so that its rows are copied before its events.
+    const tables = await syncAndCompare(async ({ pathname }) => {
+      await (pathname === '/v1/events' && (recording ??= recordOldBroadcast('live_annabelle', 'annabelle')))
+      await (pathname === path && (erasure ??= erase('annabelle')))
+    })
+
+    expect(tables).toContain('live_erased:1')
+    expect(tables).not.toContain('annabelle')
+  })
+
+  it('deletes expired rooms and broadcasts, and keeps held ones until their release', async () => {
+    const { world, get, recordOldBroadcast, hold, release, waitForExpiry, syncAndCompare } = await setUp()
+    const retention = { RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' }
+    for (const roomId of ['expired', 'reused', 'held', ' ']) {
+      await recordOldBroadcast(roomId, `host-of-${roomId.trim()}`)
+    }
+    await sendCallbacks(world, buildCreateCallback('reused', 'ben', Date.now()))
+    const placed = await hold({ roomId: 'held' })
+    await syncAndCompare()
+
+    await world.restart(retention)
+    await expect.poll(async () => (await get('/v1/broadcasts?roomId=reused')).items).toHaveLength(1)
+    expect(new Set((await syncAndCompare()).match(/host-of-\w*/g))).toEqual(new Set(['host-of-held']))
+
+    await release(placed)
+    await world.restart(retention)
+    await waitForExpiry('held')
+    expect(await syncAndCompare()).not.toContain('host-of')
+  })
+
+  it.each(['the restore command', 'a disk snapshot'])('drops what %s lost, and never shows empty tables', async (method) => {
+    const { world, warehouse, backups, recordOldBroadcast, backUp, restore, syncAndCompare } = await setUp()
+    const copyWhileStopped = (from: string, to: string) =>
+      world.restart({}, () => {
+        rmSync(to, { recursive: true, force: true })
+        cpSync(from, to, { recursive: true })
+      })
+    const snapshot = join(backups, 'snapshot')
+    await recordOldBroadcast('kept', 'ben')
+    await (method === 'a disk snapshot' ? copyWhileStopped(world.directory, snapshot) : backUp())
+    await recordOldBroadcast('kept', 'lost-host')
+    await recordOldBroadcast('lost-room', 'lost-host')
+    await syncAndCompare()
+    await (method === 'a disk snapshot' ? copyWhileStopped(snapshot, world.directory) : restore())
+    await recordOldBroadcast('later', 'carla')
+
+    const counts: number[] = []
+    const countRows = 'SELECT count(*) FROM events, rooms, broadcasts, ownerships'
+    const tables = await syncAndCompare(async () => counts.push((await warehouse.query(countRows))[0].count))
+
+    expect(tables).not.toContain('lost-')
+    expect(counts).not.toContain(0)
+  })
+
+  it('stores text and times that PostgreSQL would reject', async () => {
+    const { world, warehouse, sendOldCallback, syncAndCompare } = await setUp()
+    const names = ['a\0b', '\\u0000', '\\\0', 'half \ud83d', "it's $1 😀\n"]
+    for (const [index, RoomName] of names.entries()) {
+      await sendOldCallback('CreateRoom', { RoomInfo: { RoomId: `{"odd",\\${index}}`, RoomName, Owner_Account: 'ben' } })
+    }
+    for (const EventTime of [1, 8e15]) {
+      await sendOldCallback('ChangeOwner', {
+        RoomId: 'far',
+        OriginalOwner_Account: 'ben',
+        CurrentOwner_Account: `a${EventTime}`,
+        EventTime,
+      })
+    }
+    await syncAndCompare()
+    const stored = await warehouse.query(`SELECT room_name FROM broadcasts WHERE room_id <> 'far' ORDER BY started_at`)
+    expect(stored.map((row) => row.room_name)).toEqual(['a\ufffdb', names[1], '\\\ufffd', 'half \ufffd', names[4]])
+
+    const longAccount = randomBytes(5_000).toString('hex')
+    await sendCallbacks(world, buildCreateCallback('long', longAccount, Date.now()), buildDestroyCallback('long', Date.now()))
+    await warehouse.sync(world)
+    expect(await warehouse.query(`SELECT account FROM ownerships WHERE room_id = 'long'`)).toEqual([{ account: longAccount }])
+  })
+})
