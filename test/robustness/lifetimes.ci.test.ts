@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { runLifetime } from './lifetime.js'
+import { chooseSeeds } from './seeds.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /** On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless. */
@@ -8,22 +9,8 @@ const fixedSeeds = { sqlite: '1-35', eventstoredb: '1-3,16' }
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
 
-/** Expands a list such as `1-20,35`. */
-const parseSeeds = (list: string): number[] =>
-  list.split(',').flatMap((range) => {
-    const [first, last = first] = range.split('-').map(Number)
-    if (!/^\d+(-\d+)?$/.test(range) || last < first) {
-      throw new Error(`ROBUSTNESS_SEEDS must list seeds or ranges, such as 1-20,35, but contains "${range}".`)
-    }
-    return Array.from({ length: last - first + 1 }, (_, index) => first + index)
-  })
-
 describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
-  it.each(parseSeeds(ROBUSTNESS_SEEDS ?? fixedSeeds[engine]))(
-    'keeps every invariant with seed %i',
-    { timeout: timeoutMs },
-    async (seed) => {
-      await expect(runLifetime({ seed, engine, maxShrinks })).resolves.toBeUndefined()
-    },
-  )
+  it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks })).resolves.toBeUndefined()
+  })
 })

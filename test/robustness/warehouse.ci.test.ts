@@ -1,0 +1,59 @@
+import { isDeepStrictEqual } from 'node:util'
+import fc from 'fast-check'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { startPostgres, type Postgres } from '../support/postgres.js'
+import { startRequestHook } from '../support/request-hook.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { openWarehouse, readExpectedTables } from '../support/warehouse.js'
+import { runLifetime, type LifetimeView } from './lifetime.js'
+import { chooseSeeds } from './seeds.js'
+
+const lifetimes = [...chooseSeeds('4,5,12,35').map((seed) => ['sqlite', seed]), ...chooseSeeds('2').map((seed) => ['eventstoredb', seed])]
+
+withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes', () => {
+  let postgres: Postgres
+  beforeAll(async () => void (postgres = await startPostgres()))
+  afterAll(() => postgres.close())
+
+  it.each(lifetimes)('on %s with seed %i, the tables equal the API although sync is killed at random points', async (engine, seed) => {
+    await using warehouse = await openWarehouse(postgres)
+    const anyTurn = fc.record({
+      action: fc.constantFrom('rest', 'rest', 'kill', 'kill', 'finish'),
+      requests: fc.integer({ min: 3, max: 24 }),
+    })
+    const turns = fc.sample(anyTurn, { seed, numRuns: 100, unbiased: true })
+
+    /** Half of the requests are sent from inside a transaction. */
+    const killAfter = async (requests: number, { url, apiKey }: LifetimeView) => {
+      let count = 0
+      using hook = await startRequestHook(url!, () => (count += 1) === requests && program.kill('SIGKILL'))
+      const program = warehouse.start({ url: hook.url, secret: apiKey })
+      await program.ended
+    }
+    const syncAndCompare = async (view: LifetimeView): Promise<void> => {
+      const service = { url: view.url!, secret: view.apiKey }
+      const expected = await readExpectedTables(service)
+      await warehouse.sync(service)
+      // Retention and reconciliation can still write to a settled ledger.
+      if (!isDeepStrictEqual(expected, await readExpectedTables(service))) {
+        return syncAndCompare(view)
+      }
+      const tables = await warehouse.readTables()
+      expect(tables).toEqual(expected)
+      const everything = JSON.stringify([
+        tables,
+        await warehouse.query('TABLE sync_state'),
+        await warehouse.query('TABLE sync_stale_rooms'),
+      ])
+      expect(view.erasedAccounts.filter((account) => everything.includes(account))).toEqual([])
+    }
+    const afterStep = async (view: LifetimeView) => {
+      const { action, requests } = turns.pop()!
+      if (view.url !== undefined && action !== 'rest') {
+        await (action === 'finish' && view.isSettled ? syncAndCompare(view) : killAfter(requests, view))
+      }
+    }
+
+    await runLifetime({ seed, engine, afterStep, atEnd: syncAndCompare })
+  })
+})
