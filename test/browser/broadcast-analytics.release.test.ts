@@ -191,7 +191,7 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
     csvRows = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
     directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
-    await writeFile(join(directory, 'load.sh'), await readCodeBlock('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
+    await writeFile(join(directory, 'load.sh'), await readCodeBlock('test/released/copied-programs.md', 'load-duckdb.sh:'))
     await startExternalProgram('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
     execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
 

@@ -4,11 +4,15 @@ import { copyFile, cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import packageJson from '../../package.json' with { type: 'json' }
 import { findFreePort } from '../support/free-port.js'
 import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
+import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
+import { startPostgres } from '../support/postgres.js'
 import { isFullTestRun } from '../support/random-cases.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createWorld } from '../support/world.js'
 import { root } from './support/compose-model.js'
 
 const tarballName = `room-ledger-${packageJson.version}.tgz`
@@ -92,6 +96,31 @@ describe.each(sources)('the package, installed from $name into an empty director
       const storeUrl = `sqlite:${join(dataDirectory, 'room-ledger.db')}`
       const copyUrl = `sqlite:${join(dataDirectory, 'copy.db')}`
       await vi.waitFor(() => runCli('migrate', '--from', storeUrl, '--to', copyUrl), { timeout: minuteMs, interval: 1000 })
+    })
+  })
+
+  withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync from the installed package', () => {
+    it('loads a warehouse as the guide says', async () => {
+      const guide = join(directory, 'node_modules/room-ledger/docs/how-to/load-a-warehouse.md')
+      const port = await findFreePort()
+      const [world, postgres] = await Promise.all([createWorld({ RECONCILE_RATE: '0' }), startPostgres({ port })])
+      onTestFinished(async () => void (await Promise.all([world.close(), postgres.close()])))
+      postgres.query("CREATE USER analytics PASSWORD 'p@ss/word'")
+      postgres.query('CREATE DATABASE warehouse OWNER analytics')
+      await sendCallbacks(world, buildCreateCallback('live-42', 'anna', Date.now()))
+      await writeFile(join(directory, 'warehouse.key'), `${world.secret}\n`)
+      const options = { cwd: directory, env: { PATH: systemPath, PGPORT: String(port), PGPASSWORD: 'p@ss/word' } }
+
+      const command = (await readCodeBlock(guide, 'room-ledger sync')).replace('http://127.0.0.1:3000', world.url)
+      const sync = startExternalProgram('sh', ['-c', command], options)
+      expect([await sync.ended, sync.output()]).toEqual([[0, null], expect.stringContaining('up to date')])
+      const psql = startExternalProgram(
+        'psql',
+        [/postgres:\S+/.exec(command)![0], '-c', await readCodeBlock(guide, '-- Live rooms')],
+        options,
+      )
+      await psql.ended
+      expect(psql.output()).toMatch(/live-42 .* anna/)
     })
   })
 

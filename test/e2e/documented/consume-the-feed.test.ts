@@ -8,6 +8,7 @@ import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/consume-the-feed.md'
+const releasedPage = 'test/released/copied-programs.md'
 
 /** Reads the complete lines of an event file. The last line may still be partly written. */
 const readEventIds = (directory: string): readonly string[] => {
@@ -24,9 +25,9 @@ describe('the guide to consuming the feed', () => {
   afterAll(() => world.close())
   const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
 
-  it('has a Node program that handles all events in order across kills and restarts, and honors erasures', () =>
+  it('keeps the Node program of 0.3.0 working, which handles all events in order across kills and restarts, and honors erasures', () =>
     verifyDocumentedConsumer(world, 'followed-by-node', {
-      page,
+      page: releasedPage,
       file: 'follow-feed.mjs',
       command: process.execPath,
       env: getEnv(),
@@ -49,9 +50,9 @@ describe('the guide to consuming the feed', () => {
   })
 
   withRequiredPrograms(['curl', 'jq'], 'the shell consumer in the feed guide', () => {
-    it('has a shell script that handles all events in order across kills and restarts, and honors erasures', () =>
+    it('keeps the shell script of 0.3.0 working, which handles all events in order across kills and restarts, and honors erasures', () =>
       verifyDocumentedConsumer(world, 'followed-by-shell', {
-        page,
+        page: releasedPage,
         file: 'page-feed.sh',
         command: 'sh',
         env: getEnv(),

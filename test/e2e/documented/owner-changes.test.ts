@@ -79,7 +79,7 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
     }
   }
   const startLoader = async (file: string, env = {}) => {
-    writeFileSync(join(world.directory, file), await readCodeBlock('docs/how-to/load-a-warehouse.md', `${file}:`))
+    writeFileSync(join(world.directory, file), await readCodeBlock('test/released/copied-programs.md', `${file}:`))
     return startExternalProgram('sh', [file], { cwd: world.directory, env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
   }
   const views = readFileSync('docs/warehouse-views.sql', 'utf8')

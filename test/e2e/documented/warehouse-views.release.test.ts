@@ -44,7 +44,7 @@ import { withRequiredPrograms } from '../../support/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 
 const iso = (ms: number): string => new Date(ms).toISOString()
-const page = 'docs/how-to/load-a-warehouse.md'
+const page = 'test/released/copied-programs.md'
 /** One week after the events in the random ledgers. */
 const now = Date.UTC(2026, 3, 2)
 const freezeNow = (sql: string): string => sql.replaceAll('now()', `TIMESTAMPTZ '${iso(now)}'`)
@@ -345,7 +345,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it("the views return the same pay statement as the API's summary by owner and day", async () => {
-    const statement = (await readCodeBlock('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
+    const statement = (await readCodeBlock(page, 'WITH days AS'))
       .replace('2026-11-01', '2026-03-01')
       .replace('2026-11-30', '2026-03-31')
       .replace(/;\s*$/, '')

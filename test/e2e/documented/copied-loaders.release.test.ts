@@ -13,7 +13,7 @@ import { withRequiredPrograms } from '../../support/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const page = 'docs/how-to/load-a-warehouse.md'
+const page = 'test/released/copied-programs.md'
 
 /** PostgreSQL does not preserve the order of JSON fields. */
 const sortKeys = (value: unknown): unknown =>
@@ -28,7 +28,7 @@ const createForeignCursor = async (): Promise<string> => {
   return cursor
 }
 
-describe('the warehouse guide', () => {
+describe('the warehouse guide of 0.3.0', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ PORT: String(await findFreePort()), LIVE_RECORD_ON_AIR: 'true' })))
   afterAll(() => world.close())
