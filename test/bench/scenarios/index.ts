@@ -24,6 +24,7 @@ import { measureScale } from './scale.js'
 import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
+import { measureSync, measureSyncQueries } from './sync.js'
 import { measureViewerCallbacks } from './viewers.js'
 import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
 import { measureGifts } from './gifts.js'
@@ -63,6 +64,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,
+  sync: measureSync,
+  'sync-queries': measureSyncQueries,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,
   console: measureConsole,

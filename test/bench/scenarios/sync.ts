@@ -1,0 +1,126 @@
+import { readFileSync } from 'node:fs'
+import { createLedgerClient } from '#client'
+import { onAirEventTypes, roomEventTypes } from '#room'
+import { activitySettings, importActivity } from '../../support/activity.js'
+import { readCodeBlock } from '../../support/documented-programs.js'
+import { startPostgres, type Postgres } from '../../support/postgres.js'
+import { readPeakResidentMb } from '../../support/process-stats.js'
+import { openWarehouse } from '../../support/warehouse.js'
+import { generateActivity, toImportLine } from '../../support/activity/generate-activity.js'
+import { activityEnd, getAgedLedger } from '../aged-ledger.js'
+import type { Bench } from '../bench.js'
+import { waitUntilIdle } from '../idle.js'
+import type { Measurement } from '../measurement.js'
+import { measureInRounds } from '../rounds.js'
+import { checkout, type Service } from '../service.js'
+
+const time = async (work: () => Promise<unknown>): Promise<number> => {
+  const startedAt = performance.now()
+  await work()
+  return performance.now() - startedAt
+}
+
+const connect = ({ url, secret }: Service) => createLedgerClient({ url, apiKey: secret })
+
+async function* readFeed(service: Service) {
+  const client = connect(service)
+  for (let page = { cursor: 'start', hasMore: true, events: [] }; page.hasMore; yield page.events) {
+    page = await client.listEvents({ after: page.cursor, limit: 500, types: [...roomEventTypes, ...onAirEventTypes], include: 'hasMore' })
+  }
+}
+
+const countFeed = async (service: Service): Promise<number> =>
+  (await Array.fromAsync(readFeed(service), ({ length }) => length)).reduce((sum, length) => sum + length)
+
+const loadLedger = async (bench: Bench, postgres: Postgres, cleanup: AsyncDisposableStack, events: number) => {
+  const service = await bench.service(await bench.copyDirectory((await getAgedLedger(bench, events)).directory), activitySettings)
+  await service.caughtUp()
+  await waitUntilIdle(service.pid)
+  const warehouse = cleanup.use(await openWarehouse(postgres))
+  let feedEvents = 0
+  const feedMs = await time(async () => (feedEvents = await countFeed(service)))
+
+  const program = warehouse.start(service, [], checkout)
+  let peakMb = 0
+  const sampler = setInterval(() => (peakMb = (!program.hasEnded() && readPeakResidentMb(program.pid)) || peakMb), 100)
+  const { code, afterMs: loadMs } = await program.ended
+  clearInterval(sampler)
+  if (code !== 0 || (await warehouse.query('SELECT count(*) FROM events'))[0].count !== feedEvents) {
+    throw new Error(`The first load is incomplete: ${program.output()}`)
+  }
+
+  // These are the same hosts, so most events go to rooms with a long history.
+  const nextDays = generateActivity({ hosts: 100, days: 30, until: activityEnd + 32 * 86_400_000 })
+  const newLines = [...nextDays.filter(({ body }) => body.CallbackCommand !== activitySettings.LIVE_CALLBACK_KEEP).map(toImportLine)]
+  const timeUpdate = async (): Promise<number> => {
+    await connect(service).importCallbacks({ lines: newLines.splice(0, 100) })
+    await service.caughtUp()
+    return time(() => warehouse.sync(service, [], checkout))
+  }
+  return { feedEvents, feedMs, loadMs, peakMb, timeUpdate }
+}
+
+/** Measures the first load of a year's ledger, and a later run beside the same run on the last tenth of that ledger. */
+export async function* measureSync(bench: Bench): AsyncGenerator<Measurement> {
+  await using cleanup = new AsyncDisposableStack()
+  const postgres = cleanup.adopt(await startPostgres(), ({ close }) => close())
+  const small = await loadLedger(bench, postgres, cleanup, bench.events / 10)
+  const large = await loadLedger(bench, postgres, cleanup, bench.events)
+  yield {
+    what: `first sync of ${large.feedEvents} feed events`,
+    unit: 's',
+    values: [large.loadMs / 1000],
+    baseline: { name: 'reading the feed', values: [large.feedMs / 1000] },
+    target: { atMost: 3 },
+  }
+  yield { what: 'peak memory of the first sync', unit: 'MB', values: [large.peakMb], target: { atMost: 300 } }
+  const updates = await measureInRounds(bench.rounds, { small: small.timeUpdate, large: large.timeUpdate })
+  const baseline = { name: 'small ledger', values: updates.small }
+  yield { what: 'sync after 100 new events', unit: 'ms', values: updates.large, baseline, target: { atMost: 2 } }
+}
+
+/** The guide's three questions, asked of `docs/warehouse-views.sql`. */
+const viewQueries = {
+  'Live rooms': `SELECT * FROM broadcasts WHERE status = 'live'`,
+  'Hours per host': `
+    SELECT account, sum(known_until - greatest(known_since, now() - interval '7 days'))
+    FROM broadcast_owners WHERE known_until > now() - interval '7 days' GROUP BY account`,
+  'Owner changes': `SELECT * FROM owner_changes WHERE changed_at >= now() - interval '7 days' ORDER BY changed_at DESC`,
+}
+
+/** Compares the guide's queries with the views, on about 30,000 events. */
+export async function* measureSyncQueries(bench: Bench): AsyncGenerator<Measurement> {
+  await using cleanup = new AsyncDisposableStack()
+  const postgres = cleanup.adopt(await startPostgres(), ({ close }) => close())
+  const service = await bench.service(await bench.createDirectory('sync'), { ...activitySettings, RECONCILE_RATE: '0' })
+  await importActivity(service, { hosts: bench.isQuick ? 20 : 240, days: 30 })
+  const warehouse = cleanup.use(await openWarehouse(postgres, 'room_ledger'))
+  await warehouse.sync(service, [], checkout)
+  await warehouse.query(`
+    SET search_path = public;
+    CREATE TABLE events (
+      place bigint GENERATED ALWAYS AS IDENTITY, id text PRIMARY KEY, room text, type text,
+      occurred timestamptz, recorded timestamptz, notbefore timestamptz, event jsonb
+    );
+    CREATE INDEX ON events (room)`)
+  for await (const events of readFeed(service)) {
+    await warehouse.query(
+      `INSERT INTO events (id, room, type, occurred, recorded, notbefore, event)
+       SELECT id, subject, type, time, recordedtime, notbefore, event
+       FROM jsonb_array_elements($1) AS event, jsonb_populate_record(NULL::room_ledger.events, event)`,
+      JSON.stringify(events),
+    )
+  }
+  await warehouse.query(`${readFileSync('docs/warehouse-views.sql', 'utf8')}; ANALYZE`)
+  const eventCount = await countFeed(service)
+
+  for (const [title, viewQuery] of Object.entries(viewQueries)) {
+    const tableQuery = await readCodeBlock('docs/how-to/load-a-warehouse.md', `-- ${title}`)
+    const { tables, views } = await measureInRounds(bench.rounds, {
+      tables: () => time(() => warehouse.query(tableQuery)),
+      views: () => time(() => warehouse.query(viewQuery)),
+    })
+    const baseline = { name: 'views', values: views }
+    yield { what: `${title}, at ${eventCount} events`, unit: 'ms', values: tables, baseline, target: { atMost: 1 / 20 } }
+  }
+}
