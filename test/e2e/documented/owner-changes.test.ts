@@ -100,7 +100,8 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
     for (const [roomId, broadcasts] of Map.groupBy(await listAll('/v1/broadcasts?limit=500'), (broadcast) => broadcast.roomId)) {
       const trail = await listAll(`/v1/rooms/${roomId}/owners`)
       for (const { life, roomName } of broadcasts.toSorted((a, b) => a.life - b.life)) {
-        const successors = trail.filter((item) => item.life === life).slice(1)
+        const owners = trail.filter((item) => item.life === life)
+        const successors = owners.slice(1).map((item, index) => (item.from === null ? { ...item, lastKnownOwner: owners[index].to } : item))
         changes.push(...successors.map((item) => ({ ...item, roomId, roomName, at: item.since ?? item.sinceWithin.by })))
       }
     }
@@ -122,11 +123,11 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
     expect(parse(text, { columns: true }).map(formatRow)).toEqual(expectedRows)
   })
 
-  it("are the same in the verifier's sentences", async () => {
+  it("are the same in the verifier's table", async () => {
     const { verify, run } = createAuditSteps(world)
     await verify()
     const { stdout } = await run(['verify', 'export.ndjson', '--key', 'public.pem', '--all-owner-changes'])
-    const listed = [...stdout.matchAll(/(\S+): room (\S+) passed (?:from \S+ )?to (\w+)/g)].map((match) => match.slice(1).join())
+    const listed = [...stdout.matchAll(/(\S+Z) {2,}(\S+) {2,}\S.*? {2,}(\w+)/g)].map((match) => match.slice(1).join())
     expect(listed.toSorted()).toEqual(expected.map(({ at, roomId, to }) => [at, roomId, to].join()).toSorted())
   })
 
