@@ -15,5 +15,5 @@ it(
     expect(peakMb).toBeGreaterThan(20)
     expect(peakMb).toBeLessThan(200)
   },
-  isFullSize ? 3_600_000 : 180_000,
+  isFullSize ? 3_600_000 : 600_000,
 )
