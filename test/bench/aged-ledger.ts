@@ -1,3 +1,5 @@
+import { cp } from 'node:fs/promises'
+import { basename } from 'node:path'
 import { generateActivity, toImportLine } from '../support/activity/generate-activity.js'
 import { activitySettings } from '../support/activity.js'
 import { buildCreateCallback, buildDestroyCallback } from '../support/on-air-steps.js'
@@ -36,4 +38,14 @@ export const buildDerivedFiles = async (bench: Bench, ...args: Parameters<Bench[
   await service.caughtUp()
   await service.stop()
   return {}
+}
+
+/** Copies an aged ledger together with its derived files. */
+export const copyIndexedLedger = async (bench: Bench, events = bench.events): Promise<string> => {
+  const ledger = await getAgedLedger(bench, events)
+  const { directory } = await bench.keep(`${basename(ledger.directory)}-indexed`, async (copy) => {
+    await cp(ledger.directory, copy, { recursive: true, preserveTimestamps: true, filter: (file) => basename(file) !== 'about.json' })
+    return buildDerivedFiles(bench, copy, activitySettings)
+  })
+  return bench.copyDirectory(directory)
 }

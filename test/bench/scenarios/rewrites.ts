@@ -1,11 +1,10 @@
 import { statSync } from 'node:fs'
-import { cp } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { openSqliteEventLog } from '#store/sqlite'
 import { getHost } from '../../support/activity/generate-activity.js'
 import { activitySettings } from '../../support/activity.js'
-import { buildDerivedFiles, getAgedLedger } from '../aged-ledger.js'
+import { copyIndexedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { erase } from '../erase.js'
 import type { Measurement } from '../measurement.js'
@@ -48,15 +47,6 @@ const measureUnderTraffic = async (work: string, service: Service, task: () => P
     describeSlowestCallback(work, slowestMs),
     describePeakMemory(work, service),
   ]
-}
-
-const copyIndexedLedger = async (bench: Bench): Promise<string> => {
-  const ledger = await getAgedLedger(bench, bench.events)
-  const { directory } = await bench.keep(`${basename(ledger.directory)}-indexed`, async (copy) => {
-    await cp(ledger.directory, copy, { recursive: true, preserveTimestamps: true, filter: (file) => basename(file) !== 'about.json' })
-    return buildDerivedFiles(bench, copy, activitySettings)
-  })
-  return bench.copyDirectory(directory)
 }
 
 const readFirstFactTime = async (storeFile: string): Promise<number> => {

@@ -7,7 +7,7 @@ import { startPostgres, type Postgres } from '../../support/postgres.js'
 import { readPeakResidentMb } from '../../support/process-stats.js'
 import { openWarehouse } from '../../support/warehouse.js'
 import { generateActivity, toImportLine } from '../../support/activity/generate-activity.js'
-import { activityEnd, getAgedLedger } from '../aged-ledger.js'
+import { activityEnd, copyIndexedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { waitUntilIdle } from '../idle.js'
 import type { Measurement } from '../measurement.js'
@@ -33,7 +33,7 @@ const countFeed = async (service: Service): Promise<number> =>
   (await Array.fromAsync(readFeed(service), ({ length }) => length)).reduce((sum, length) => sum + length)
 
 const loadLedger = async (bench: Bench, postgres: Postgres, cleanup: AsyncDisposableStack, events: number) => {
-  const service = await bench.service(await bench.copyDirectory((await getAgedLedger(bench, events)).directory), activitySettings)
+  const service = await bench.service(await copyIndexedLedger(bench, events), activitySettings)
   await service.caughtUp()
   await waitUntilIdle(service.pid)
   const warehouse = cleanup.use(await openWarehouse(postgres))
