@@ -1,8 +1,10 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createPublicKey, hash } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { createKeyFile } from '#audit'
 import { createAuditSteps } from '../../support/audit-steps.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createRoomSteps } from '../../support/room-steps.js'
@@ -11,6 +13,11 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 withRequiredPrograms(['python3'], 'the evidence download', () => {
   let world: World
   let earlierNote: string
+  /** Rotating the shared key would break the tests that run at the same time. */
+  const keyDirectory = mkdtempSync(join(tmpdir(), 'room-ledger-key-'))
+  const ownKey = { AUDIT_SIGNING_KEY_FILE: join(keyDirectory, 'audit-key.pem') }
+  beforeAll(() => void createKeyFile(ownKey.AUDIT_SIGNING_KEY_FILE))
+  afterAll(() => rmSync(keyDirectory, { recursive: true }))
   const transfer = (day: string, from: string, to: string) => ({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: 'show',
@@ -41,7 +48,7 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
   const listRows = (stdout: string) => /Remarks\n([^]*?)\n\n/.exec(stdout)![1]!.replaceAll(/ {2,}/g, '|').split('\n')
 
   beforeAll(async () => {
-    world = await createWorld()
+    world = await createWorld(ownKey)
     const steps = createRoomSteps(world)
     await steps.prepare('change-owner', 'managed')
     earlierNote = (await createAuditSteps(world).signCheckpoint()).note
@@ -113,7 +120,7 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
 
   it('still verifies after an erasure and a key rotation', async () => {
     await world.api('post', '/v1/erasures').send({ account: 'noah', reason: 'Requested' }).expect(202)
-    await world.restart({}, () => createAuditSteps(world).run(['rotate-key']))
+    await world.restart({}, () => createAuditSteps(world).run(['rotate-key'], ownKey))
     expect((await world.api('get', '/v1/audit/public-keys')).body.items).toHaveLength(2)
     for (const query of [{ from: '2025-03-01', to: '2025-03-02', checkpoint: earlierNote }, { roomId: 'show' }]) {
       expect((await download(query)).verify()).toMatchObject({ status: 0, stdout: expect.stringMatching(/maya +erased:1/) })
