@@ -50,8 +50,8 @@ const loadLedger = async (bench: Bench, postgres: Postgres, cleanup: AsyncDispos
   }
 
   // These are the same hosts, so most events go to rooms with a long history.
-  const nextDays = generateActivity({ hosts: 100, days: 30, until: activityEnd + 32 * 86_400_000 })
-  const newLines = [...nextDays.filter(({ body }) => body.CallbackCommand !== activitySettings.LIVE_CALLBACK_KEEP).map(toImportLine)]
+  const nextDays = generateActivity({ hosts: 100, days: 30, includeGifts: false, until: activityEnd + 32 * 86_400_000 })
+  const newLines = Array.from(nextDays, toImportLine)
   const timeUpdate = async (): Promise<number> => {
     await connect(service).importCallbacks({ lines: newLines.splice(0, 100) })
     await service.caughtUp()
