@@ -1,5 +1,3 @@
-import { setImmediate } from 'node:timers/promises'
-
 let iterationEnd: Promise<void> | undefined
 
 /**
@@ -7,6 +5,6 @@ let iterationEnd: Promise<void> | undefined
  * a time. With a `setImmediate` each, one caller would run all of its steps before the next began.
  */
 export const waitForEndOfIteration = (): Promise<void> =>
-  (iterationEnd ??= setImmediate().finally(() => {
+  (iterationEnd ??= new Promise<void>((resolve) => setImmediate(resolve)).finally(() => {
     iterationEnd = undefined
   }))
