@@ -31,6 +31,8 @@ import { readCallbackValues } from './stored-events/stored-callback.js'
  */
 const maxCachedItems = 100_000
 const maxEventsInShortRoom = 64
+/** The latest finished rooms stay cached, because a late callback or a new broadcast usually comes soon. */
+const maxCachedFinishedRooms = 500
 
 /** Called when a new room event confirms an operation. */
 export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
@@ -98,6 +100,19 @@ export const createRoomLedger = (
       if (operation.confirmation && appended.includes(operation.confirmation.eventId)) {
         onConfirmed(operation, operation.confirmation)
       }
+    }
+  }
+
+  const finishedStreams = new Set<string>()
+  const evictFinishedRooms = (changedStream: string, state: RoomState): void => {
+    finishedStreams.delete(changedStream)
+    if (isProbablyFinished(state)) {
+      finishedStreams.add(changedStream)
+    }
+    if (finishedStreams.size > maxCachedFinishedRooms) {
+      const [oldest] = finishedStreams
+      finishedStreams.delete(oldest!)
+      rooms.evict(oldest!)
     }
   }
 
@@ -190,9 +205,7 @@ export const createRoomLedger = (
         noteWrittenPosition(position)
         changes.emit(stream)
         reportConfirmations(state, appended)
-        if (isProbablyFinished(state)) {
-          rooms.evict(stream)
-        }
+        evictFinishedRooms(stream, state)
       }
       return { result, state, appended, position: encodeRoomPosition(roomId, revision) }
     },
