@@ -3,8 +3,11 @@ import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
-/** On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless. */
-const fixedSeeds = { sqlite: '1-35', eventstoredb: '1-3,16' }
+/**
+ * On SQLite, seed 346 expires a room's most recently recorded facts, so that its revision repeats.
+ * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
+ */
+const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-3,16' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000

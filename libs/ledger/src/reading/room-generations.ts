@@ -1,6 +1,7 @@
-import { toRoomStreamName } from '#room'
-import { getSaltPrefix, readFirstOwnEvent, StreamCache, type EventLog } from '#store'
+import { emptiedEventType, toRoomStreamName } from '#room'
+import { getSaltPrefix, readFirstOwnEvent, StreamCache, type EventLog, type RecordedEvent } from '#store'
 import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
+import { erasureJournalStream } from '../rewrite/erasure-journal.js'
 
 /** Identifies a state of a room, as its `ETag` does. */
 export interface RoomVersion {
@@ -12,19 +13,27 @@ export interface RoomVersion {
 
 const maxCachedRooms = 15_000
 
+const toGeneration = (event: RecordedEvent): string => Buffer.from(getSaltPrefix(event), 'base64').toString('hex', 0, 4)
+
 /**
  * A revision can repeat if its fact was recorded after a restore, or if its stream began after retention or an erasure freed a room ID.
  * The generation is then the public part of the fact's random salt. A counter would not work, because a restore can lose it too.
  */
 const readGeneration = async (log: EventLog, stream: string, revision: number): Promise<string | undefined> => {
-  const [restore, move] = await Promise.all([readFirstOwnEvent(log, restoreMarksStream), readFirstOwnEvent(log, roomMovesStream)])
-  const [fact] = restore || move ? await Array.fromAsync(log.readStream(stream, { from: revision, limit: 1 })) : []
+  const markStreams = [restoreMarksStream, roomMovesStream, erasureJournalStream]
+  const [restore, move, rewrite] = await Promise.all(markStreams.map((name) => readFirstOwnEvent(log, name)))
+  const [fact, ...laterEvents] = restore || move || rewrite ? await Array.fromAsync(log.readStream(stream, { from: revision })) : []
   if (!fact) {
     return undefined
   }
+  // If the most recently recorded facts were late and have expired, the room is back at this revision, but with a higher life.
+  const lastEmptied = laterEvents.findLast(({ type }) => type === emptiedEventType)
+  if (lastEmptied) {
+    return toGeneration(lastEmptied)
+  }
   const isAfterRestore = restore && fact.position > restore.position
   const beganAfterMove = move && ((await readFirstOwnEvent(log, stream)) ?? fact).position > move.position
-  return isAfterRestore || beganAfterMove ? Buffer.from(getSaltPrefix(fact), 'base64').toString('hex', 0, 4) : undefined
+  return isAfterRestore || beganAfterMove ? toGeneration(fact) : undefined
 }
 
 /** The returned function can throw StoreUnavailableError. */
