@@ -93,7 +93,7 @@ export async function* measureSyncQueries(bench: Bench): AsyncGenerator<Measurem
   await using cleanup = new AsyncDisposableStack()
   const postgres = cleanup.adopt(await startPostgres(), ({ close }) => close())
   const service = await bench.service(await bench.createDirectory('sync'), { ...activitySettings, RECONCILE_RATE: '0' })
-  await importActivity(service, { hosts: bench.isQuick ? 20 : 240, days: 30 })
+  await importActivity(service, { hosts: bench.isQuick ? 20 : 265, days: 30 })
   const warehouse = cleanup.use(await openWarehouse(postgres, 'room_ledger'))
   await warehouse.sync(service, [], checkout)
   await warehouse.query(`
