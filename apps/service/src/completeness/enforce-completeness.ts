@@ -4,7 +4,14 @@ import { assertIndexComplete, expiredBeforeHeader, type CompletenessMarks } from
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { findCoverageMarks, type CoverageMarkDeps } from './coverage-marks.js'
-import { findCompletenessRules, findResponseContent, reachesBefore, type CompletenessRules, type RawQuery } from './route-rules.js'
+import {
+  findCompletenessRules,
+  findResponseContent,
+  reachesBefore,
+  readQueryTime,
+  type CompletenessRules,
+  type RawQuery,
+} from './route-rules.js'
 
 export interface CompletenessDeps extends CoverageMarkDeps {
   readonly readConsistency: ReadConsistencyService
@@ -42,7 +49,8 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     const query = request.query as RawQuery
     const content = findResponseContent(rules, query)
     const minPosition = query['minPosition']?.toString()
-    const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition }))
+    const isPoll = readQueryTime(query, 'recordedSince') !== null
+    const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
     const { coverageGaps, briefRestarts } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({

@@ -32,6 +32,8 @@ export interface ReadOptions {
   readonly readsIndex: boolean
   readonly content: ResponseContent
   readonly minPosition: string | undefined
+  /** A poll with `recordedSince` waits for every event in the log, so it has no lag to report. */
+  readonly isPoll?: boolean
 }
 
 /** What one request's data lacks. */
@@ -78,7 +80,7 @@ export class ReadConsistencyService {
    * Waits for the data that a response needs, and measures what is still missing. It measures before the query, because an index or an inbox
    * that catches up during the query does not make the result complete.
    */
-  async beginRead({ readsIndex, content, minPosition }: ReadOptions): Promise<ReadShortfall | Refusal> {
+  async beginRead({ readsIndex, content, minPosition, isPoll = false }: ReadOptions): Promise<ReadShortfall | Refusal> {
     const deadline = performance.now() + maxCatchUpWaitMs
     const isFile = content === 'file'
     if (isFile && !(await this.waitForInbox())) {
@@ -93,7 +95,7 @@ export class ReadConsistencyService {
     if (refusal) {
       return refusal
     }
-    const needsWholeLog = isFile || (content === 'totals' && this.isIndexRebuilding)
+    const needsWholeLog = isFile || isPoll || (content === 'totals' && this.isIndexRebuilding)
     if (needsWholeLog && !(await this.roomIndex.catchUp(Math.max(1, Math.ceil(deadline - performance.now()))))) {
       return { refused: 'not-caught-up' }
     }
