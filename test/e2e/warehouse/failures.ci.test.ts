@@ -4,6 +4,7 @@ import { findFreePort } from '../../support/free-port.js'
 import { eventually } from '../../support/eventually.js'
 import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
+import { startRequestHook } from '../../support/request-hook.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { openWarehouse } from '../../support/warehouse.js'
 import { createWorld, type World } from '../../support/world.js'
@@ -94,5 +95,19 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the failures of sync', () 
 
     follower.kill('SIGTERM')
     expect(await follower.ended).toMatchObject({ code: 0 })
+  })
+
+  it('with --follow, exits with code 1 if it is stopped and cannot finish its last pass', async () => {
+    await using warehouse = await openWarehouse(postgres)
+    let passCount = 0
+    using hook = await startRequestHook(world.url, async ({ pathname }) => {
+      if (pathname === '/v1/coverage' && (passCount += 1) === 2) {
+        follower.kill('SIGTERM')
+        await follower.ended
+      }
+    })
+    const follower = warehouse.start({ url: hook.url, secret: world.secret }, ['--follow'])
+
+    expect({ ...(await follower.ended), output: follower.output() }).toMatchObject(expectFailure('Stopped before'))
   })
 })

@@ -135,6 +135,20 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     expect(await syncAndCompare()).not.toContain('host-of')
   })
 
+  it('never shows empty tables when all copied rooms have expired and another has begun', async () => {
+    const { world, warehouse, recordOldBroadcast, waitForExpiry, syncAndCompare } = await setUp()
+    await recordOldBroadcast('expired', 'anna')
+    await syncAndCompare()
+    await world.restart({ RETENTION_DAYS: '30' })
+    await waitForExpiry('expired')
+    await sendCallbacks(world, buildCreateCallback('new', 'ben', Date.now()))
+
+    const counts: number[] = []
+    await syncAndCompare(async () => counts.push((await warehouse.query('SELECT FROM rooms, broadcasts')).length))
+
+    expect(counts).not.toContain(0)
+  })
+
   it.each(['the restore command', 'a disk snapshot'])('drops what %s lost, and never shows empty tables', async (method) => {
     const { world, warehouse, backups, recordOldBroadcast, backUp, restore, syncAndCompare } = await setUp()
     const copyWhileStopped = (from: string, to: string) =>

@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
-import { LedgerError, type FeedEvent } from '#client'
+import type { FeedEvent } from '#client'
 import type { ProgressCallback } from '../progress.js'
 import type { Database } from './database.js'
 import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
+import { getProblemType } from './sync-error.js'
 import { getEventVersion, Tables } from './tables.js'
 
 /** The IDs of this many rooms fit in any proxy's limit for a URL. */
@@ -18,7 +19,7 @@ export interface CopierDeps {
   readonly showProgress: (step: string, unit: string, work: (advance: ProgressCallback) => Promise<void>) => Promise<void>
 }
 
-/** An erasure, a retention batch, a restore, or an upgrade began while rows were being read. */
+/** An erasure, a retention batch, or a restore began while rows were being read. */
 class LedgerChangedError extends Error {}
 
 /**
@@ -45,9 +46,10 @@ export class Copier {
         await this.#applyStatus()
         await this.#finishPoll()
         await this.#copyFeed()
-        await this.#reloadStaleRooms()
         const inboxBacklog = await this.#beginPoll()
         await this.#finishPoll()
+        // New rooms come first, so that the tables are never empty even if all the old rooms are gone.
+        await this.#reloadStaleRooms()
         await this.#commit({}, async () => {
           await this.#tables.replaceCoverage(await this.#deps.source.readCoverage())
           await this.#tables.markUpToDate()
@@ -62,8 +64,8 @@ export class Copier {
   }
 
   /** Returns when the feed has new events, or after `seconds`. It ignores a failure, because `catchUp` handles the cause. */
-  waitForEvents(seconds: number): Promise<void> {
-    return this.#deps.source.waitForEvents(this.#position.feedCursor, seconds).catch(() => undefined)
+  waitForEvents(seconds: number, signal: AbortSignal): Promise<void> {
+    return this.#deps.source.waitForEvents(this.#position.feedCursor, seconds, signal).catch(() => undefined)
   }
 
   get #position(): SyncPosition {
@@ -100,8 +102,7 @@ export class Copier {
         }
       })
     } catch (error) {
-      const { cause } = error as Error
-      if (!(cause instanceof LedgerError && cause.type === '/problems/cursor-not-in-ledger')) {
+      if (getProblemType(error) !== '/problems/cursor-not-in-ledger') {
         throw error
       }
       // The store has lost events without knowing it, for example because its disk was restored from a snapshot.
@@ -199,7 +200,9 @@ export class Copier {
     await this.#deps.database.inTransaction(async () => {
       await write?.()
       await this.#tables.savePosition(position)
-      if (!isDeepStrictEqual(position.status, await this.#deps.source.readStatus())) {
+      // During a rolling upgrade, the version depends on the instance that responds.
+      const status = { ...(await this.#deps.source.readStatus()), version: position.status.version }
+      if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
     })

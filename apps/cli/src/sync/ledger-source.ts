@@ -59,13 +59,13 @@ export class LedgerSource {
   async *readFeed(after: string, roomId?: string): AsyncGenerator<EventsPage> {
     let page: EventsPage | undefined
     do {
-      page = await this.#listEvents({ after: page?.cursor ?? after, roomId, limit, include: 'hasMore' })
+      page = await this.#readFeedPage(page?.cursor ?? after, roomId)
       yield page
     } while (page.hasMore)
   }
 
-  async waitForEvents(after: string, seconds: number): Promise<void> {
-    await this.#listEvents({ after, limit: 1, wait: seconds })
+  async waitForEvents(after: string, seconds: number, stopSignal: AbortSignal): Promise<void> {
+    await this.#send('events:read', (options) => this.#client.listEvents({ after, types, limit: 1, wait: seconds }, options), stopSignal)
   }
 
   /** Returns the `recordedSince` that selects every later change, or undefined if there are no rooms, and the size of the inbox. */
@@ -91,8 +91,8 @@ export class LedgerSource {
     return { since: pages[0]!.since, items: pages.flatMap(({ items }) => items) }
   }
 
-  #listEvents(params: Parameters<LedgerClient['listEvents']>[0]): Promise<EventsPage> {
-    return this.#send('events:read', (options) => this.#client.listEvents({ ...params, types }, options))
+  #readFeedPage(after: string, roomId: string | undefined): Promise<EventsPage> {
+    return this.#send('events:read', (options) => this.#client.listEvents({ after, roomId, types, limit, include: 'hasMore' }, options))
   }
 
   async *#readList<Page extends { readonly nextCursor: string | null; readonly indexLag?: number }>(
@@ -110,10 +110,14 @@ export class LedgerSource {
     } while (cursor !== undefined)
   }
 
-  async #send<Result>(scope: Scope, request: (options: { signal: AbortSignal }) => Promise<Result>): Promise<Result> {
+  async #send<Result>(
+    scope: Scope,
+    request: (options: { signal: AbortSignal }) => Promise<Result>,
+    stopSignal = this.#stopSignal,
+  ): Promise<Result> {
     const timeout = AbortSignal.timeout(requestTimeoutMs)
     try {
-      return await request({ signal: AbortSignal.any([this.#stopSignal, timeout]) })
+      return await request({ signal: AbortSignal.any([stopSignal, timeout]) })
     } catch (error) {
       if (error instanceof LedgerError) {
         throw new SyncError(this.#explain(error, scope), { isTemporary: isRetryableStatus(error.status), cause: error })

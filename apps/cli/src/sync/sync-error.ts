@@ -1,3 +1,5 @@
+import { LedgerError } from '#client'
+
 /** A failure of the service or of PostgreSQL. The message names the option to check, and contains no secret. */
 export class SyncError extends Error {
   override readonly name = 'SyncError'
@@ -9,3 +11,7 @@ export class SyncError extends Error {
     this.isTemporary = isTemporary
   }
 }
+
+/** Returns the type of the service's error response, if that is what caused the failure. */
+export const getProblemType = (failure: unknown): LedgerError['type'] | undefined =>
+  failure instanceof SyncError && failure.cause instanceof LedgerError ? failure.cause.type : undefined

@@ -7,16 +7,19 @@ import { Copier, type CopierDeps } from './copier.js'
 import { Database } from './database.js'
 import { LedgerSource } from './ledger-source.js'
 import { prepareSchema } from './prepare-schema.js'
-import { SyncError } from './sync-error.js'
+import { getProblemType, SyncError } from './sync-error.js'
 
 const maxSchemaBytes = 63
 const retryPolicy = { initialMs: 500, maxMs: 15_000 }
 /** Without `--follow`, the command gives up after this many retries without progress, which take at least 30 s. */
 const maxRetries = 6
 const minItemsOfProgress = 20
+/** It retries this often in total, for about ten minutes, while the service rewrites events or rebuilds its index. */
+const maxRetriesWhileBusy = 30
 /** With `--follow`, the pause collects a busy feed's events into pages. The wait limits how late retention and coverage gaps arrive. */
 const followPauseMs = 1_000
 const followWaitSeconds = 4
+const lastPassTimeoutMs = 8_000
 const resumeHint = 'Run the same command again to resume where it stopped.'
 
 export interface SyncOptions {
@@ -33,11 +36,11 @@ export const sync = async (options: SyncOptions): Promise<void> => {
   if (options.schema.trim() === '' || Buffer.byteLength(options.schema) > maxSchemaBytes) {
     throw new UserError(`--schema must have 1 to ${maxSchemaBytes} bytes`)
   }
-  const stopping = new AbortController()
-  const stop = (): void => stopping.abort()
+  const run = new SyncRun(options)
+  const stop = (): void => run.stop()
   process.once('SIGINT', stop).once('SIGTERM', stop)
   try {
-    await new SyncRun(options, stopping.signal).run()
+    await run.run()
   } finally {
     process.off('SIGINT', stop).off('SIGTERM', stop)
   }
@@ -46,32 +49,37 @@ export const sync = async (options: SyncOptions): Promise<void> => {
 /** Keeps the command going through outages of the service and of PostgreSQL. */
 class SyncRun {
   readonly #options: SyncOptions
-  readonly #signal: AbortSignal
+  readonly #stopping = new AbortController()
+  readonly #requests = new AbortController()
   readonly #source: LedgerSource
   /** A failure before the first connection to both is more likely a wrong option than an outage, so it is not retried. */
   #hasConnected = false
   #hasCaughtUp = false
   #failures = 0
+  #failuresWhileBusy = 0
 
-  constructor(options: SyncOptions, signal: AbortSignal) {
+  constructor(options: SyncOptions) {
     this.#options = options
-    this.#signal = signal
-    this.#source = new LedgerSource(options.service, options.keyFile, signal)
+    this.#source = new LedgerSource(options.service, options.keyFile, this.#requests.signal)
+  }
+
+  /** A follower makes one last pass, so that exit code 0 always means that the tables are up to date. */
+  stop(): void {
+    this.#stopping.abort()
+    setTimeout(() => this.#requests.abort(), this.#hasCaughtUp ? lastPassTimeoutMs : 0).unref()
   }
 
   async run(): Promise<void> {
-    while (!this.#signal.aborted) {
+    while (!this.#stopping.signal.aborted) {
       try {
         return await this.#connectAndCopy()
       } catch (error) {
-        if (!this.#signal.aborted) {
+        if (!this.#stopping.signal.aborted) {
           await this.#waitToRetry(error)
         }
       }
     }
-    if (!this.#hasCaughtUp) {
-      throw new Error(`Stopped before the tables were up to date. ${resumeHint}`)
-    }
+    throw new Error(`Stopped before the tables were up to date. ${resumeHint}`)
   }
 
   async #connectAndCopy(): Promise<void> {
@@ -84,16 +92,14 @@ class SyncRun {
 
     const inboxBacklog = await copier.catchUp()
     this.#hasCaughtUp = true
+    this.#failuresWhileBusy = 0
     print(`The tables in ${schema} are up to date.${follow ? ' Following the ledger.' : ''}\n`)
     if (inboxBacklog > 0) {
       printError(`They lack ${formatCount(inboxBacklog, 'callback')} that the service has not recorded from its inbox yet.`)
     }
-    if (!follow) {
-      return
-    }
-    for (;;) {
-      await sleep(followPauseMs, undefined, { signal: this.#signal })
-      await copier.waitForEvents(followWaitSeconds)
+    while (this.#options.follow && !this.#stopping.signal.aborted) {
+      await this.#pause(followPauseMs)
+      await copier.waitForEvents(followWaitSeconds, this.#stopping.signal)
       await copier.catchUp()
     }
   }
@@ -116,12 +122,17 @@ class SyncRun {
       throw failure
     }
     this.#hasCaughtUp = false
-    this.#failures += 1
-    if (this.#failures > maxRetries && !this.#options.follow) {
+    const isBusy = getProblemType(failure) === '/problems/not-caught-up'
+    const failures = isBusy ? ++this.#failuresWhileBusy : ++this.#failures
+    if (failures > (isBusy ? maxRetriesWhileBusy : maxRetries) && !this.#options.follow) {
       throw new Error(`${failure.message}\n${resumeHint}`, { cause: failure })
     }
-    const delayMs = backoffDelay(this.#failures, retryPolicy)
+    const delayMs = backoffDelay(failures, retryPolicy)
     printError(`${failure.message}\nRetrying in ${delayMs / 1000} s.`)
-    await sleep(delayMs, undefined, { signal: this.#signal }).catch(() => undefined)
+    await this.#pause(delayMs)
+  }
+
+  #pause(ms: number): Promise<void> {
+    return sleep(ms, undefined, { signal: this.#stopping.signal }).catch(() => undefined)
   }
 }
