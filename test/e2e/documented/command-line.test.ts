@@ -12,6 +12,7 @@ const commands = [
   'connect',
   'adopt',
   'import',
+  'sync',
   'export',
   'verify',
   'erase',
