@@ -156,7 +156,10 @@ describe('room-ledger projections on EventStoreDB', () => {
     )
     await expect.poll(async () => (await readStatusJson())[0].status).toBe('Faulted')
     const { code, stdout } = await run(getEnv(), 'status')
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/^room-history +Faulted .+TypeError.*$/m)])
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/^room-history +Faulted .+Cannot read properties of undefined \(reading 'field'\)$/m),
+    ])
   })
 
   it('reports missing permission to manage projections', async () => {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
-import { StoreUnavailableError, type EventStore } from '#store'
+import { CacheInvalidation, StoreUnavailableError, type EventStore } from '#store'
 import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
@@ -17,7 +17,7 @@ const report: PresenceCallback = {
 }
 
 const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => {
-  const store = storeMethods as EventStore
+  const store = { ...storeMethods, invalidation: new CacheInvalidation() } as EventStore
   const stamp = { sdkAppId: 1, now: () => report.occurredAt }
   const ledger = createRoomLedger(store, stamp)
   const roomIndex = {
