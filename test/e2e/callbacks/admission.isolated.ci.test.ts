@@ -87,6 +87,14 @@ describe('a callback that arrives after an erasure', () => {
   })
 })
 
+it("does not bring back an erased gift in someone else's room whose ID keeps a mention of the sender", async () => {
+  const bodies = [create('fans_of_zoe', 'ben', recent + 50), gift('fans_of_zoe', 'zoe', recent + 51)]
+  await importBodies(...bodies)
+  await erase('zoe').expect(202)
+
+  expect(await importBodies(...bodies)).toMatchObject([{ result: 'duplicate' }, { result: 'erased' }])
+})
+
 it('records no line of an import that overlaps the erasure of the same callbacks', async () => {
   const handovers = Array.from({ length: 800 }, (_, index) => handOver('show_henrietta', 'henrietta', `host${index}`, recent + index + 1))
   const bodies = [create('show_henrietta', 'henrietta', recent), ...handovers, destroy('show_henrietta', recent + hourMs)]

@@ -102,6 +102,11 @@ const isAnotherRoom = async (
   { roomId, time }: CallbackIdentity,
   admittedCreates: readonly Candidate[],
 ): Promise<boolean> => {
+  // The room ID of an erased gift is masked even if that room keeps its name.
+  const wasRenamed = (await readFirstOwnEvent(store, toRoomStreamName(renamedRoomId))) !== undefined
+  if (!wasRenamed) {
+    return false
+  }
   const firstEvent = await readFirstOwnEvent(store, toRoomStreamName(roomId))
   // A long room moves to its new name in several steps, oldest events first.
   const isMoving = store.lockStream !== undefined && firstEvent !== undefined && firstEvent.revision > 0
