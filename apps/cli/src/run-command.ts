@@ -28,6 +28,8 @@ export const reportFailure = (error: unknown, exitCode: number): void => {
   process.exitCode = exitCode
 }
 
+export const resumeHint = 'Run the same command again to resume where it stopped.'
+
 /**
  * If `work` fails, tells the user to rerun the command to resume. A `UserError` gets no such hint, because rerunning would cause the same
  * error.
@@ -37,7 +39,7 @@ export const withResumeHint = <Result>(work: Promise<Result>): Promise<Result> =
     if (error instanceof UserError) {
       throw error
     }
-    throw new Error(`${(error as Error).message}\nRun the same command again to resume where it stopped.`, { cause: error })
+    throw new Error(`${(error as Error).message}\n${resumeHint}`, { cause: error })
   })
 
 /** Returns a short identifier for an error, such as `ENOENT`, or the error's name if it has no code. */

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { backoffDelay } from '#async'
+import { pauseFor } from '#store'
 import { createProgressReporter } from '../progress.js'
-import { formatCount, print, printError, UserError } from '../run-command.js'
+import { formatCount, print, printError, resumeHint, UserError } from '../run-command.js'
 import { assertPostgresUrl } from './connect-postgres.js'
 import { Copier, type CopierDeps } from './copier.js'
 import { Database } from './database.js'
@@ -20,7 +20,6 @@ const maxRetriesWhileBusy = 30
 const followPauseMs = 1_000
 const followWaitSeconds = 4
 const lastPassTimeoutMs = 8_000
-const resumeHint = 'Run the same command again to resume where it stopped.'
 
 export interface SyncOptions {
   readonly service: string
@@ -98,7 +97,7 @@ class SyncRun {
       printError(`They lack ${formatCount(inboxBacklog, 'callback')} that the service has not recorded from its inbox yet.`)
     }
     while (this.#options.follow && !this.#stopping.signal.aborted) {
-      await this.#pause(followPauseMs)
+      await pauseFor(followPauseMs, this.#stopping.signal)
       await copier.waitForEvents(followWaitSeconds, this.#stopping.signal)
       await copier.catchUp()
     }
@@ -129,10 +128,6 @@ class SyncRun {
     }
     const delayMs = backoffDelay(failures, retryPolicy)
     printError(`${failure.message}\nRetrying in ${delayMs / 1000} s.`)
-    await this.#pause(delayMs)
-  }
-
-  #pause(ms: number): Promise<void> {
-    return sleep(ms, undefined, { signal: this.#stopping.signal }).catch(() => undefined)
+    await pauseFor(delayMs, this.#stopping.signal)
   }
 }
