@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 
-/** Starts a proxy that calls `beforeResponse` once the service has answered a request, and holds the response until it returns. */
+/** Starts a proxy that calls `beforeResponse` once the service has responded to a request, and holds the response until it returns. */
 export const startRequestHook = async (serviceUrl: string, beforeResponse: (url: URL) => unknown) => {
   const server = createServer(async (incoming, outgoing) => {
     const url = new URL(incoming.url!, serviceUrl)
