@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it } from 'vitest'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { expectInboxToDrain } from '../../support/store-outage.js'
 import { startTcpProxy, type TcpProxy } from '../../support/tcp-proxy.js'
@@ -10,13 +10,14 @@ let second: World
 /** Between the second instance and the store. */
 let proxy: TcpProxy
 
-beforeAll(async () => {
+// Each test has its own ledger. The last seconds of a silent instance are in doubt, so a recent restart of the other one would be a gap.
+beforeEach(async () => {
   const settings = { EVENT_STORE_PREFIX: randomBytes(6).toString('hex') }
   first = await createWorld(settings, {}, 'eventstoredb')
   proxy = await startTcpProxy(() => first.store.url)
   second = await createWorld({ ...settings, EVENT_STORE_URL: `esdb://${new URL(proxy.url).host}?tls=false` })
 })
-afterAll(async () => {
+afterEach(async () => {
   await second.close()
   await proxy.close()
   await first.close()
