@@ -25,8 +25,6 @@ export interface BroadcastFilter {
   readonly minSeconds?: number | undefined
   /** Matches broadcasts that may have been changed by an event recorded at or after this time. */
   readonly recordedSince?: string | undefined
-  /** Makes `recordedSince` also match the broadcast before each match, because a late event can move the boundary between the two. */
-  readonly includesPrevious?: boolean | undefined
   /** Default: `-startedAt`. */
   readonly sort?: BroadcastSort | undefined
 }
@@ -163,7 +161,7 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
 
 /** Creates a predicate that tests a broadcast against the filter. */
 const createMatcher = (
-  { columns, findStringIds, ownersOf, size }: BroadcastColumns,
+  { columns, findStringIds, ownersOf }: BroadcastColumns,
   filter: BroadcastFilter,
   now: number,
 ): ((broadcast: number) => boolean) => {
@@ -176,24 +174,12 @@ const createMatcher = (
   // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
   const [roomIds, owners, causes] = [filter.roomId, filter.owner, filter.cause].map(findStringIds)
-  const findFirstChangedLives = (): ReadonlyMap<number, number> => {
-    const livesByRoom = new Map<number, number>()
-    for (let broadcast = 0; broadcast < size(); broadcast += 1) {
-      if (life[broadcast] !== 0 && recorded[broadcast]! >= since!) {
-        livesByRoom.set(room[broadcast]!, Math.min(life[broadcast]!, livesByRoom.get(room[broadcast]!) ?? Infinity))
-      }
-    }
-    return livesByRoom
-  }
-  let firstChangedLives: ReadonlyMap<number, number> | undefined
-  const isNearChange = (broadcast: number): boolean =>
-    life[broadcast]! + 1 >= ((firstChangedLives ??= findFirstChangedLives()).get(room[broadcast]!) ?? Infinity)
   return (broadcast) =>
     life[broadcast] !== 0 &&
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
     // Include a zero-length broadcast that occurs exactly at `to`, because the summary counts its statistics in this range.
     !(earliest[broadcast]! >= to! && latest[broadcast] !== to) &&
-    (!(recorded[broadcast]! < since!) || (filter.includesPrevious === true && isNearChange(broadcast))) &&
+    !(recorded[broadcast]! < since!) &&
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&
     (roomIds === undefined || roomIds.has(room[broadcast]!)) &&

@@ -7,7 +7,7 @@ import type { OnAirPeriod } from './on-air/periods.js'
 import type { OnAirWarning } from './on-air/warnings.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, findDestroyWithStatistics, getLifeStatistics } from './room.js'
-import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
+import { maxTimestamp, buildRoomTimeline, isCreateEventWithoutMilliseconds, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 interface BroadcastFields {
   readonly roomId: string
@@ -83,8 +83,7 @@ export const buildBroadcasts = (
   const spans = groupByRoomLife(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
-    const nextLifeStart = spans[index + 1]?.placed[0]
-    for (const { fact } of [...lifeFacts, ...(nextLifeStart ? [nextLifeStart] : [])]) {
+    for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1)]) {
       if (relevantFacts.has(fact) && fact.metadata.recordedAt > recordedAt) {
         recordedAt = fact.metadata.recordedAt
       }
@@ -113,6 +112,30 @@ export const buildBroadcasts = (
       recordedAt: maxTimestamp(recordedAt, statisticsRecordedAt ?? ''),
     }
   })
+}
+
+/**
+ * Returns the events of later broadcasts that decide how a broadcast ended.
+ * @param next The index of the following broadcast.
+ */
+const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: number): readonly RoomTimelineEntry<RecordedFact>[] => {
+  const start = spans[next]?.placed[0]
+  if (!start) {
+    return []
+  }
+  if (start.summary.type !== 'RoomCreated' && start.summary.type !== 'RoomObserved') {
+    // Only its destroy callback reveals the next broadcast. Until that arrived, its events belonged to this one.
+    return spans[next]!.placed
+  }
+  const starts = [start]
+  if (isCreateEventWithoutMilliseconds(start.summary)) {
+    // Another create within that second decides which broadcast a destroy event belongs to.
+    const endOfSecond = start.summary.occurredAt.replace('.000Z', '.999Z')
+    for (let index = next + 1; index < spans.length && spans[index]!.placed[0]!.at <= endOfSecond; index += 1) {
+      starts.push(spans[index]!.placed[0]!)
+    }
+  }
+  return starts
 }
 
 const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])

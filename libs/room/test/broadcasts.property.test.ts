@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom, getOwnerTrailItems } from '../src/index.js'
-import { at, created } from './fixtures.js'
+import { at, created, destroyed, updated } from './fixtures.js'
 import { arbitraryLedgers, withStatistics } from './ledgers.js'
 import { referenceBroadcasts } from './reference/broadcasts.js'
 import { arbitraryVendorHistories } from './vendor-history.js'
@@ -26,7 +26,26 @@ describe('buildBroadcasts', () => {
     expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
   })
 
-  it('advances the recordedAt of a broadcast, or of the next one, whenever an event changes it or its owner trail', () => {
+  it.each([
+    [
+      'a late create takes its destroy event away',
+      [created('anna').at(0), created('ben').at(5_000, { timeSource: 'createTime' }), destroyed().at(5_800)],
+      created('carla').at(5_300, { recordedAt: at(900_000) }),
+    ],
+    [
+      'a late destroy shows that its cause belongs to a broadcast whose create callback was lost',
+      [created('anna').at(0), destroyed(null).at(1_000), updated({}).at(90_000), destroyed().at(130_000, { timeSource: 'received' })],
+      destroyed().at(120_000, { recordedAt: at(900_000) }),
+    ],
+  ])('advances the recordedAt of an earlier broadcast if %s', (_, facts, lateFact) => {
+    const [before] = buildBroadcasts('r', foldRoom(facts))
+    const [after] = buildBroadcasts('r', foldRoom([...facts, lateFact]))
+
+    expect(after.cause).not.toBe(before.cause)
+    expect(after.recordedAt).toBe(at(900_000))
+  })
+
+  it('advances the recordedAt of a broadcast whenever an event changes it or its owner trail', () => {
     const describeRows = (facts) => {
       const state = foldRoom(facts)
       return buildBroadcasts('r', state).map((row) => ({
@@ -38,9 +57,7 @@ describe('buildBroadcasts', () => {
       fc.property(arbitraryLedgers, (facts) => {
         fc.pre(facts.length > 0)
         const before = describeRows(facts.slice(0, -1))
-        const unmarked = describeRows(facts).filter(
-          (row, index, rows) => (rows[index + 1] ?? row).recordedAt < facts.at(-1)!.metadata.recordedAt,
-        )
+        const unmarked = describeRows(facts).filter((row) => row.recordedAt < facts.at(-1)!.metadata.recordedAt)
         expect(before).toEqual(expect.arrayContaining(unmarked))
       }),
       { numRuns: scaleCaseCount(2000) },

@@ -6713,7 +6713,7 @@ export interface operations {
         recordedSince?: string
         /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
         sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
-        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `recordedSince` then also matches the broadcast before a changed one, because a late event can move the boundary between the two. */
+        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. */
         include?: 'details'
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'

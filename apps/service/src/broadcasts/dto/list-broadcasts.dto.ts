@@ -22,10 +22,7 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
   )
   sort?: BroadcastSort
 
-  @OptionalEnum(
-    ['details'],
-    'Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `recordedSince` then also matches the broadcast before a changed one, because a late event can move the boundary between the two.',
-  )
+  @OptionalEnum(['details'], 'Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV.')
   include?: 'details'
 }
 

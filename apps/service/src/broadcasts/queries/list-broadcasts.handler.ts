@@ -52,7 +52,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
       return recordedUntil
     }
     await this.roomIndex.loadBroadcasts()
-    const page = this.roomIndex.listBroadcasts({ limit, ...filter, includesPrevious: include === 'details' })
+    const page = this.roomIndex.listBroadcasts({ limit, ...filter })
     if (isRefusal(page)) {
       return page
     }
