@@ -1001,7 +1001,9 @@ var isObject$1 = (value) => typeof value === "object" && value !== null && !Arra
 var isString$1 = (value) => typeof value === "string";
 var isNumber = (value) => typeof value === "number";
 var isBoolean$1 = (value) => typeof value === "boolean";
-var isTime = (value) => typeof value === "string" && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value));
+/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
+var usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
+var isTime = (value) => typeof value === "string" && (usualTimePattern.test(value) || /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)));
 var optional$1 = (check) => (value) => value === void 0 || check(value);
 var oneOf = (...values) => (value) => values.includes(value);
 var arrayOf = (check) => (value) => Array.isArray(value) && value.every(check);

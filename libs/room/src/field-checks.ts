@@ -8,8 +8,12 @@ export const isObject = (value: unknown): value is Fields => typeof value === 'o
 export const isString: Check = (value) => typeof value === 'string'
 export const isNumber: Check = (value) => typeof value === 'number'
 export const isBoolean: Check = (value) => typeof value === 'boolean'
+
+/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
+const usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/
 export const isTime: Check = (value) =>
-  typeof value === 'string' && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value))
+  typeof value === 'string' &&
+  (usualTimePattern.test(value) || (/^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value))))
 
 export const optional =
   (check: Check): Check =>
