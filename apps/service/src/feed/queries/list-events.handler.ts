@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Feed, FeedPage } from '#feed'
+import { nowCursor, type Feed, type FeedPage } from '#feed'
 import { isRefusal, readLastRestoreMark } from '#ledger'
 import type { EventStore } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -30,11 +30,15 @@ export class ListEventsHandler implements IQueryHandler<ListEventsQuery> {
 
   async execute({ params, disconnected }: ListEventsQuery): Promise<(FeedPage & RestoreNotice) | ApiErrorResult> {
     const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0, last } = params
-    const from = await resolveCursor(this.feed, last === undefined ? after : 'now', 'after')
+    const from = await resolveCursor(this.feed, last === undefined ? after : nowCursor, 'after')
     if (isRefusal(from)) {
       return from
     }
     const notice = getRestoreNotice(await readLastRestoreMark(this.store))
+    if (after === nowCursor && wait === 0 && last === undefined) {
+      // The client only wants a cursor. Looking for later events would scan those of other applications on the same server.
+      return { events: [], place: from, ...notice }
+    }
     const filter = { types, roomId }
     const page =
       last === undefined
