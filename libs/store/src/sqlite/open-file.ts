@@ -8,7 +8,7 @@ import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { queryStoreFormat, readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
-import { markFileAsReplaced } from './replaced-file.js'
+import { markFileAsReplaced, replaceAndFreeLater } from './replaced-file.js'
 import { initialFormatVersion } from './schema.js'
 import { removeStagedRestore } from './staged-restore.js'
 
@@ -113,7 +113,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
       }
       using _ = acquireFileSwapLock()
       try {
-        renameSync(copyPath, path)
+        replaceAndFreeLater(path, () => renameSync(copyPath, path))
         for (const suffix of ['-wal', '-shm']) {
           rmSync(path + suffix, { force: true })
         }
