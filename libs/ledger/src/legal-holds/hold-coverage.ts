@@ -14,7 +14,8 @@ import { RoomHolds, selectByNamedAccounts, type ActiveHold } from './room-holds.
  */
 export class HoldCoverage {
   readonly #log: EventLog
-  readonly #holdsByRoom = new LRUCache<string, RoomHolds>({ max: 10_000 })
+  // The option `max` would allocate all entries in advance, and an erasure creates an instance for every batch.
+  readonly #holdsByRoom = new LRUCache<string, RoomHolds>({ maxSize: 10_000, sizeCalculation: () => 1 })
   readonly #heldCallbacksByStream = new Map<string, ReadonlyMap<unknown, readonly string[]>>()
   readonly holds: readonly ActiveHold[]
 
