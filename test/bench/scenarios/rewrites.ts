@@ -40,7 +40,7 @@ export const measureAgedRetention = async (bench: Bench): Promise<readonly Measu
 
 const measureUnderTraffic = async (work: string, service: Service, task: () => Promise<unknown>): Promise<readonly Measurement[]> => {
   // The traffic continues while the disk frees the replaced file.
-  const trailingSeconds = 5
+  const trailingSeconds = 10
   const { seconds, slowestMs } = await runUnderTraffic(service, () => task().then(() => delay(trailingSeconds * 1000)))
   return [
     { what: work, unit: 's', values: [seconds - trailingSeconds] },

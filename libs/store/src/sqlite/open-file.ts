@@ -8,7 +8,8 @@ import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { queryStoreFormat, readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
-import { markFileAsReplaced, replaceAndFreeLater } from './replaced-file.js'
+import { replaceAndFreeLater } from './free-old-file.js'
+import { markFileAsReplaced } from './replaced-file.js'
 import { initialFormatVersion } from './schema.js'
 import { removeStagedRestore } from './staged-restore.js'
 

@@ -2,7 +2,6 @@
  * Compaction replaces the store's file with a copy. A connection that is already open keeps reading the old file and would never see new
  * events. This module modifies the old file so that every query for its events fails instead.
  */
-import { close, openSync, statSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 
 /** The name of a table that does not exist. It serves as an error message, because SQLite quotes it when a query on the old file fails. */
@@ -17,22 +16,3 @@ export const markFileAsReplaced = (db: DatabaseSync): void =>
   db.exec(`BEGIN; ALTER TABLE events RENAME TO replaced; CREATE VIEW events AS SELECT * FROM "${missingTable}"; COMMIT`)
 
 export const isFileReplacedError = (error: unknown): boolean => error instanceof Error && error.message.includes(missingTable)
-
-/** A smaller file is freed within milliseconds. */
-const minBytesToFreeLater = 32 * 1024 * 1024
-/** How long the other threads get to close their connections to the old file. */
-const freeDelayMs = 1_000
-
-/**
- * Keeps a large file open while `replace` unlinks it, and closes it later in Node's thread pool. The last close frees the file, which
- * takes about a second per gigabyte. SQLite would hold a process-wide mutex during that time, and block the queries of every thread.
- */
-export const replaceAndFreeLater = (path: string, replace: () => void): void => {
-  if (statSync(path).size < minBytesToFreeLater) {
-    return replace()
-  }
-  const descriptor = openSync(path, 'r')
-  // If this throws, the descriptor must stay open, because closing it would release SQLite's locks on a file that is still in use.
-  replace()
-  setTimeout(() => close(descriptor, () => undefined), freeDelayMs).unref()
-}
