@@ -65,6 +65,7 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
     expect(await raw.client.getProjectionState(name, { partition: 'nobody' })).toEqual({})
   })
 
+  // Servers after 24.2 use the gRPC codes 5 and 6 for these errors.
   it('responds with NotFound for an unknown name, and with Conflict for a duplicate name', async () => {
     const unknownName = `nobody${randomUUID()}`
     for (const call of [
@@ -77,11 +78,13 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
       () => raw.client.resetProjection(unknownName),
       () => raw.client.deleteProjection(unknownName),
     ]) {
-      expect(await getOutcomeMessage(call())).toMatch(/^2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$/)
+      expect(await getOutcomeMessage(call())).toMatch(
+        /^(2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$|5 NOT_FOUND: )/,
+      )
     }
     const { name } = await createProjection(buildEchoSource)
-    expect(await getOutcomeMessage(raw.client.createProjection(name, buildEchoSource('x')))).toBe(
-      '2 UNKNOWN: Envelope callback expected Updated, received Conflict instead',
+    expect(await getOutcomeMessage(raw.client.createProjection(name, buildEchoSource('x')))).toMatch(
+      /^(2 UNKNOWN: Envelope callback expected Updated, received Conflict instead$|6 ALREADY_EXISTS: )/,
     )
   })
 
