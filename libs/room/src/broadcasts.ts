@@ -129,7 +129,7 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
   }
   const starts = [start]
   if (isCreateEventWithoutMilliseconds(start.summary)) {
-    // Another create within that second decides which broadcast a destroy event belongs to.
+    // A destroy event in the same second is placed before this create, unless another create lies between them. See `buildRoomTimeline`.
     const endOfSecond = start.summary.occurredAt.replace('.000Z', '.999Z')
     for (let index = next + 1; index < spans.length && spans[index]!.placed[0]!.at <= endOfSecond; index += 1) {
       starts.push(spans[index]!.placed[0]!)

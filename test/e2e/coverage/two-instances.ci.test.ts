@@ -10,7 +10,8 @@ let second: World
 /** Between the second instance and the store. */
 let proxy: TcpProxy
 
-// Each test has its own ledger. The last seconds of a silent instance are in doubt, so a recent restart of the other one would be a gap.
+// Each test has its own ledger. The last two seconds before an instance is cut off do not count as covered, so an earlier test's restart
+// of the other instance could appear as an extra gap.
 beforeEach(async () => {
   const settings = { EVENT_STORE_PREFIX: randomBytes(6).toString('hex') }
   first = await createWorld(settings, {}, 'eventstoredb')

@@ -19,7 +19,7 @@ export const replaceAndFreeLater = (path: string, replace: () => void): void => 
   const descriptor = openSync(path, 'r+')
   // If this throws, the descriptor must stay open, because closing it would release SQLite's locks on a file that is still in use.
   replace()
-  // After a failed step, closing frees the rest.
+  // A failure to shrink the file can be ignored, because closing the file also frees its space.
   const closeFile = (): void => close(descriptor, () => undefined)
   shrinkInSteps(descriptor).then(closeFile, closeFile)
 }
@@ -29,7 +29,7 @@ const shrinkInSteps = async (descriptor: number): Promise<void> => {
   await delay(reconnectDelayMs, undefined, { ref: false })
   const { size, nlink } = fstatSync(descriptor)
   if (nlink > 0) {
-    // Someone keeps the file under another name.
+    // Another hard link points to the file, so shrinking it would destroy that copy.
     return
   }
   for (let steps = Math.floor(size / bytesPerStep); steps > 0; steps -= 1) {
