@@ -1,25 +1,7 @@
 import { mapWithoutBlocking } from '#async'
 import { chunkForAppend, getStreamPrefix, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
 import { packReplacements, unpackReplacement, type PackedReplacement, type StoredReplacement } from './packed-replacements.js'
-
-/**
- * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
- * stream that readers see (the logical stream) may therefore consist of segments from several server streams.
- */
-export interface StreamSegment {
-  /** The name of the stream on the server. */
-  readonly stream: string
-  readonly logicalStream: string
-  /** The first revision in the segment (inclusive), as numbered on the server. */
-  readonly first: number
-  /** The end of the segment (exclusive), or Infinity for the segment that receives new events. */
-  readonly end: number
-  /** The offset to add to an event's revision on the server to get the revision that readers see. */
-  readonly shift: number
-}
-
-/** Moves the events before revision `end` from the stream `from` to the stream `to`. */
-type StreamMove = { readonly from: string; readonly to: string; readonly end: number }
+import { StreamMoves, type StreamMove, type StreamSegment } from './stream-moves.js'
 
 /** A rewrite, or one part of a rewrite, as it is stored. A large rewrite is split into several chunks, which are appended separately. */
 type RewriteChunk = {
@@ -76,8 +58,6 @@ const isStreamMove = (value: unknown): boolean =>
 export const isRewriteChunk = ({ data: { rewritingId, events, streams = [], moved = [] } }: RecordedEvent): boolean =>
   isString(rewritingId) && isListOf(events, isReplacement) && isListOf(streams, isString) && isListOf(moved, isStreamMove)
 
-const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
-
 /**
  * Keeps all rewrites in memory, and applies them to the events that are read from the server.
  * @param onRewritten Called with the affected streams when a rewrite takes effect.
@@ -88,49 +68,20 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
   const replacementsByPosition = new Map<bigint, PackedReplacement>()
   /** The replacement from which `apply` made each metadata object. */
   const replacementsByMetadata = new WeakMap<JsonObject, PackedReplacement>()
-  /** Maps a logical stream (the name that readers see) to its segments. Lists only streams that events were moved into or out of. */
-  const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
-  /** The segments of moved streams, keyed by the name of the stream that physically stores them on the server. */
-  const segmentsByServerStream = new Map<string, readonly StreamSegment[]>()
-  /** Maps the category prefix of logical streams to the category prefixes of the server streams that store their moved events. */
+  const moves = new StreamMoves()
+  /** Maps the category prefix of the streams that readers see to those of the server streams that may store their moved events. */
   const serverCategories = new Map<string, Set<string>>()
-  const rewrittenStreams = new Set<string>()
+  const streamsRewrittenInPlace = new Set<string>()
   const rewrites: { readonly position: bigint; readonly streams: readonly string[]; readonly events: readonly PackedReplacement[] }[] = []
 
-  const getSegments = (stream: string): readonly StreamSegment[] =>
-    segmentsByLogicalStream.get(stream) ?? [{ stream, logicalStream: stream, first: 0, end: Infinity, shift: 0 }]
-
-  /** Updates only the affected entries, because each startup replays one move per expired room. */
-  const setSegments = (logicalStream: string, segments: readonly StreamSegment[]): void => {
-    for (const { stream } of getSegments(logicalStream)) {
-      const otherSegments = segmentsByServerStream.get(stream)?.filter((segment) => segment.logicalStream !== logicalStream)
-      segmentsByServerStream.set(stream, otherSegments ?? [])
-    }
-    // `slice` and `concat` allocate arrays of the exact size. Spreading and `filter` reserve spare room, which adds up over many rooms.
-    segmentsByLogicalStream.set(logicalStream, segments.slice())
-    for (const segment of segments) {
-      segmentsByServerStream.set(segment.stream, (segmentsByServerStream.get(segment.stream) ?? []).concat(segment))
-    }
-  }
-
-  const applyMove = ({ from, to, end }: StreamMove): void => {
-    const sourceSegments = getSegments(from)
-    const moved = sourceSegments
-      .map((segment) => ({ ...segment, logicalStream: to, end: Math.min(segment.end, end - segment.shift) }))
-      .filter(isNonEmpty)
-    const remaining = sourceSegments
-      .map((segment) => ({ ...segment, first: Math.max(segment.first, end - segment.shift), shift: segment.shift - end }))
-      .filter(isNonEmpty)
-    setSegments(to, [...moved, ...getSegments(to).map((segment) => ({ ...segment, shift: segment.shift + end }))])
-    setSegments(from, remaining)
-    const category = getStreamPrefix(to)
-    for (const { stream } of moved) {
-      serverCategories.set(category, (serverCategories.get(category) ?? new Set<string>()).add(getStreamPrefix(stream)))
-    }
+  const addMove = (move: StreamMove): void => {
+    moves.add(move)
+    const [source, target] = [getStreamPrefix(move.from), getStreamPrefix(move.to)]
+    serverCategories.set(target, new Set([...(serverCategories.get(target) ?? []), source, ...(serverCategories.get(source) ?? [])]))
   }
 
   return {
-    getSegments,
+    getSegments: (stream: string): readonly StreamSegment[] => moves.getSegments(stream),
 
     /** Extends a prefix filter to cover moved events, which the server may store under a stream name with a different prefix. */
     toServerPrefixes: (prefixes: readonly string[]): readonly string[] => {
@@ -141,7 +92,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
     },
 
     /** Returns true if the stream contains rewritten events, or if its events were moved to another stream. */
-    isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
+    isRewritten: (stream: string): boolean => moves.has(stream) || streamsRewrittenInPlace.has(stream),
 
     isReplaced: (position: bigint): boolean => replacementsByPosition.has(position),
 
@@ -151,10 +102,8 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
 
     /** Returns a server event with all rewrites applied. */
     apply: (event: RecordedEvent): RecordedEvent => {
-      const { stream, revision, position } = event
-      const segment = segmentsByServerStream.get(stream)?.find(({ first, end }) => revision >= first && revision < end)
-      const location = segment && { stream: segment.logicalStream, revision: revision + segment.shift }
-      const replacement = replacementsByPosition.get(position)
+      const location = moves.locate(event)
+      const replacement = replacementsByPosition.get(event.position)
       if (!replacement) {
         return { ...event, ...location }
       }
@@ -196,13 +145,13 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
       for (const event of allEvents) {
         replacementsByPosition.set(event.position, event)
       }
-      for (const move of moved) {
-        applyMove(move)
+      moved.forEach(addMove)
+      // Reuse the names in the moves, because the parser makes a separate string for each occurrence.
+      const names = [...new Set([...moved.flatMap(({ from, to }) => [from, to]), ...streams])]
+      for (const stream of names.filter((name) => !moves.has(name))) {
+        streamsRewrittenInPlace.add(stream)
       }
-      for (const stream of streams) {
-        rewrittenStreams.add(stream)
-      }
-      rewrites.push({ position, streams, events: allEvents })
+      rewrites.push({ position, streams: names, events: allEvents })
       onRewritten?.(streams)
     },
   }

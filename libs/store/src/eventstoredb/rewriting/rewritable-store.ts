@@ -15,7 +15,8 @@ import {
 } from '#store'
 import type { ServerStore } from '../esdb-event-store.js'
 import { OverlayLoader, overlayStream } from './overlay-loader.js'
-import { splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
+import { splitRewriteIntoChunks } from './overlay.js'
+import type { StreamSegment } from './stream-moves.js'
 
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
