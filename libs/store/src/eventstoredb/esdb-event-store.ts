@@ -13,7 +13,7 @@ import { createStreamInspector } from './inspect-stream.js'
 import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
 import { readLastScavenge } from './scavenges.js'
-import { createLogFollower } from './log-follower.js'
+import { createLogFollower, type LogFollowerOptions } from './log-follower.js'
 import { LogReplacementDetector } from './log-replacement.js'
 
 /** The server cannot rewrite events. `createRewritableStore` adds that method. */
@@ -28,7 +28,7 @@ const recentWriteMs = 2_000
  */
 const writeCheckEvent: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
 
-export interface EsdbEventStoreDeps {
+export interface EsdbEventStoreDeps extends Pick<LogFollowerOptions, 'signalStream'> {
   readonly connection: EsdbConnection
   readonly reader: EsdbReader
   readonly retryForMs: number
@@ -47,13 +47,14 @@ export interface EsdbEventStoreDeps {
  * The server does not report whether it deduplicated an append. `idempotent` is true if the log was known to have reached the returned
  * position before the append, and `unknown` otherwise.
  */
-export const createEsdbEventStore = ({ connection, reader, retryForMs, head, namePrefix = '' }: EsdbEventStoreDeps): ServerStore => {
+export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
+  const { connection, reader, retryForMs, head, namePrefix = '', signalStream } = deps
   const { closing } = connection
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
   const invalidation = new CacheInvalidation()
   const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation)
-  const { follow, wake } = createLogFollower(connection, reader, logReplacements)
+  const { follow, wake } = createLogFollower(connection, reader, logReplacements, { signalStream })
   const appendsInFlight = new Set<Promise<unknown>>()
   let lastWriteAt = -Infinity
   let knownHead = head

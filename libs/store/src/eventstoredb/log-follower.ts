@@ -33,6 +33,13 @@ const idleTimeoutMs = 30_000
 /** How long a subscriber waits before reading again after a read has exhausted its retries. */
 const retryDelayMs = 1_000
 
+export interface LogFollowerOptions {
+  /** A stream of large events, which subscribers only need to hear about. They are delivered without their data, to keep batches small. */
+  readonly signalStream?: string | undefined
+  readonly subscribe?: typeof subscribeToLogGrowth
+  readonly pause?: typeof pauseFor
+}
+
 /**
  * Implements `follow` for EventStoreDB. Subscribers at the same position share one read.
  *
@@ -43,8 +50,7 @@ export const createLogFollower = (
   connection: EsdbConnection,
   reader: Pick<EsdbReader, 'log' | 'head'>,
   logReplacements: LogReplacements,
-  subscribe = subscribeToLogGrowth,
-  pause = pauseFor,
+  { signalStream, subscribe = subscribeToLogGrowth, pause = pauseFor }: LogFollowerOptions,
 ) => {
   const { closing } = connection
   const growth = createLogGrowthSignal()
@@ -57,11 +63,16 @@ export const createLogFollower = (
   /** True if the log will be read again soon, even without a notification from the server. */
   let isPolling = false
 
+  const dropSignalData = (event: RecordedEvent): RecordedEvent => (event.stream === signalStream ? { ...event, data: {} } : event)
+
   const readBatchAfter = async (after: bigint): Promise<LogBatch> => {
     const changes = { deleted: new Set<string>(), reconfigured: new Set<string>() }
     const onStreamChange = ({ kind, stream }: StreamChange): void => void changes[kind].add(stream)
     const readUpTo = (endPosition?: bigint): Promise<RecordedEvent[]> =>
-      Array.fromAsync(reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, onStreamChange))
+      Array.fromAsync(
+        reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, onStreamChange),
+        dropSignalData,
+      )
     let events = await readUpTo()
     let head = -1n
     if (events.length === 0) {

@@ -84,7 +84,8 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
 
   const reader = createEsdbReader(connection, retryForMs)
   const namePrefix = prefix === undefined ? '' : `${prefix}.`
-  const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head, namePrefix }))
+  const signalStream = namePrefix + overlayStream
+  const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head, namePrefix, signalStream }))
   const ledgerStore = withCompleteStateStreams(withStreamPrefix(serverStore, namePrefix), [overlayStream, ...stateStreams])
   const { store, rewritten } = await createRewritableStore(ledgerStore, logger).catch(async (error: unknown) => {
     await connection.close()

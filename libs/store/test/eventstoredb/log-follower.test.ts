@@ -30,7 +30,7 @@ const followLog = async (canWait = false) => {
   const reader = {
     head: async () => BigInt(streams.length - 1),
     log: async function* ({ after = -1n, limit = Infinity }) {
-      const events = streams.map((stream, index) => ({ stream, position: BigInt(index) }) as RecordedEvent)
+      const events = streams.map((stream, index) => ({ stream, position: BigInt(index), data: { index } }) as RecordedEvent)
       yield* events.filter(({ stream, position }) => position > after && stream.startsWith('room-')).slice(0, limit)
     },
   }
@@ -42,8 +42,7 @@ const followLog = async (canWait = false) => {
     { client: {}, closing: closing.signal } as never,
     reader as never,
     { count: 0, check: async () => undefined },
-    () => subscription as never,
-    pause,
+    { subscribe: () => subscription as never, pause, signalStream: 'room-signal' },
   )
   const batches = follow({ prefixes: ['room-'], canWait }, closing.signal)
   const next = async (): Promise<LogBatch> => (await batches.next()).value!
@@ -112,4 +111,11 @@ it('reports caughtUp after the last batch if one poll finds more events than fit
     [maxEventsPerBatch, false],
     [3, true],
   ])
+})
+
+it('drops the data of the signal stream, and of no other stream', async () => {
+  const { streams, wake, next } = await followLog()
+  streams.push('room-signal', 'room-signals', 'room-a.room-signal')
+  wake()
+  expect((await next()).events.map(({ data }) => data)).toEqual([{}, { index: 1 }, { index: 2 }])
 })
