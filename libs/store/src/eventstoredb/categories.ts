@@ -3,7 +3,7 @@ import type { RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
 import { createProjectionAdminClient } from './projections/admin-client.js'
-import { fetchCategoryCheckpoint } from './projections/system-projections.js'
+import { fetchCategoryProgress, type CategoryProgress } from './projections/system-projections.js'
 import { readLogRange } from './read-range.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
@@ -12,6 +12,8 @@ import { withRetry } from './retry.js'
 const idleTimeoutMs = 3_000
 /** The upper limit when reading the events that the `$by_category` projection has not processed yet. */
 const maxUnlinkedCount = 500
+/** If `$by_category` has more of the log than this left to read, counting the unlinked events would take the server seconds. */
+const maxBacklogBytes = 16_000_000n
 
 interface LinkedEvent {
   readonly event: RecordedEvent
@@ -67,12 +69,19 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     return position ?? -1n
   }
 
-  /** Reads the events that are newer than all links of these categories. The projection's checkpoint limits the scan of the log. */
-  const readUnlinked = async (categories: readonly string[]): Promise<RecordedEvent[]> => {
-    // Without the checkpoint, as on a server that runs no projections, the scan only takes longer.
-    const checkpoint = fetchCategoryCheckpoint(admin).catch(() => -1n)
-    const positions = await Promise.all([checkpoint, ...categories.map(findLastLinkedPosition)])
-    const linkedUpTo = positions.reduce((a, b) => (a > b ? a : b))
+  /** Without a known progress, as on a server that runs no projections, the scan only takes longer. */
+  const fetchProgress = (): Promise<CategoryProgress> => fetchCategoryProgress(admin).catch(() => ({ readUpTo: -1n, linkedUpTo: -1n }))
+
+  const isFarBehind = async ({ readUpTo }: CategoryProgress): Promise<boolean> => {
+    const [head] = readUpTo < 0n ? [] : await readLogRange(connection, timeouts, { direction: 'backwards', limit: 1 })
+    // The projection's position does not move past link events, so they are not a backlog.
+    return head !== undefined && head.type !== '$>' && head.position - readUpTo > maxBacklogBytes
+  }
+
+  /** Reads the events that are newer than all links of these categories. The projection's progress limits the scan of the log. */
+  const readUnlinked = async (categories: readonly string[], progress: CategoryProgress): Promise<RecordedEvent[]> => {
+    const positions = await Promise.all(categories.map(findLastLinkedPosition))
+    const linkedUpTo = positions.reduce((a, b) => (a > b ? a : b), progress.linkedUpTo)
     const events = await readLogRange(connection, timeouts, {
       direction: 'forwards',
       from: linkedUpTo >= 0n ? linkedUpTo : undefined,
@@ -90,9 +99,16 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> =>
       (await findLastLinked(category, types))?.linkRevision ?? -1,
 
-    /** Counts the events in a category that `$by_category` has not linked yet, up to 500. */
+    /**
+     * Counts the events in a category that `$by_category` has not linked yet, up to 500. If the projection is far behind, returns 500
+     * without counting, because frequent scans would slow it down further.
+     */
     countUnlinked: async (category: string): Promise<number> => {
-      const unlinked = await readUnlinked([category])
+      const progress = await fetchProgress()
+      if (await isFarBehind(progress)) {
+        return maxUnlinkedCount
+      }
+      const unlinked = await readUnlinked([category], progress)
       // Do not count link events (`$>`) written by other programs. The server may file such an event under the category of the event that
       // it points to, so it might never appear in this category stream.
       return unlinked.filter(({ type }) => type !== '$>').length
@@ -100,7 +116,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
 
     /** Returns the newest event across several categories, or `unknown` if `$by_category` is far behind. */
     last: async (categories: readonly string[]): Promise<RecordedEvent | undefined | 'unknown'> => {
-      const unlinked = await readUnlinked(categories)
+      const unlinked = await readUnlinked(categories, await fetchProgress())
       if (unlinked.length > 0) {
         return unlinked.length < maxUnlinkedCount ? unlinked.at(-1) : 'unknown'
       }

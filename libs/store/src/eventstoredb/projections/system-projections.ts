@@ -43,11 +43,23 @@ export const diagnoseCategoryProjection = async (admin: ProjectionAdminClient): 
   return status === 'Running' ? undefined : `it depends on the system projection ${categoryProjection}, which is ${status ?? 'missing'}`
 }
 
-/** Returns a log position up to which `$by_category` has written all links, or -1n if the server reports none. */
-export const fetchCategoryCheckpoint = async (admin: ProjectionAdminClient): Promise<bigint> => {
-  const { lastCheckpoint } = await admin.status(categoryProjection)
-  // The commit and prepare positions differ before the first event, and inside an explicit transaction.
-  return BigInt(/^C:(\d+)\/P:\1$/.exec(lastCheckpoint)?.[1] ?? -1)
+/** How far `$by_category` has come in the log. A position is -1n if the server reports none. */
+export interface CategoryProgress {
+  readonly readUpTo: bigint
+  /** All links to the events up to this position have been written. */
+  readonly linkedUpTo: bigint
+}
+
+/** The commit and prepare positions differ before the first event, and inside an explicit transaction. */
+const parseLogPosition = (text: string): bigint => BigInt(/^C:(\d+)\/P:\1$/.exec(text)?.[1] ?? -1)
+
+export const fetchCategoryProgress = async (admin: ProjectionAdminClient): Promise<CategoryProgress> => {
+  const { status, position, lastCheckpoint, ...details } = await admin.status(categoryProjection)
+  const pendingWrites = details.writesInProgress + details.writePendingEventsBeforeCheckpoint + details.writePendingEventsAfterCheckpoint
+  const readUpTo = parseLogPosition(position)
+  // The server saves a checkpoint every 4,000 events, so on a quiet log, it can be far behind the position for days.
+  const isIdle = status === 'Running' && pendingWrites === 0 && readUpTo >= 0n
+  return { readUpTo, linkedUpTo: isIdle ? readUpTo : parseLogPosition(lastCheckpoint) }
 }
 
 /** Returns undefined if the server does not have the projection. */
