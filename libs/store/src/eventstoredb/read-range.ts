@@ -5,6 +5,12 @@ import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
 import { createScanTimeout } from './scan-timeout.js'
 
+/**
+ * After the last requested event, the server scans on until it finds another match, and only then ends the call. The call is canceled if
+ * that takes this long. Canceling every call at once could exceed the rate of resets that an HTTP/2 server accepts.
+ */
+const endOfCallTimeoutMs = 50
+
 interface ReadTimeouts {
   /** How long to retry while the server is unavailable. */
   readonly retryForMs: number
@@ -24,12 +30,23 @@ export const readLogRange = async (
   range: LogRange & { readonly limit: number },
 ): Promise<RecordedEvent[]> => {
   const scan = createScanTimeout(connection, idleTimeoutMs)
-  const read = (limit: number): Promise<(RecordedEvent | undefined)[]> => {
-    const messages = scan.iterate(() => readLogFiltered(connection.client, { ...range, limit }))
-    return Array.fromAsync(messages, toRecordedEvent).catch((error: Error) =>
-      waitsForScans && scan.extendAfter(error) ? read(limit) : Promise.reject(error),
-    )
+  const readOnce = async (limit: number): Promise<(RecordedEvent | undefined)[]> => {
+    const call = readLogFiltered(connection.client, { ...range, limit })
+    const received: (RecordedEvent | undefined)[] = []
+    using cleanup = new DisposableStack()
+    for await (const message of scan.iterate(() => call)) {
+      received.push(toRecordedEvent(message))
+      if (received.length === limit) {
+        cleanup.adopt(
+          setTimeout(() => void call.cancel(), endOfCallTimeoutMs),
+          clearTimeout,
+        )
+      }
+    }
+    return received
   }
+  const read = (limit: number): Promise<(RecordedEvent | undefined)[]> =>
+    readOnce(limit).catch((error: Error) => (waitsForScans && scan.extendAfter(error) ? read(limit) : Promise.reject(error)))
   for (let { limit } = range; ; limit *= 4) {
     const received = await withRetry(connection, retryForMs, () => read(limit))
     const events = received.filter((event) => event !== undefined)

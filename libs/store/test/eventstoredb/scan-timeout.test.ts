@@ -1,5 +1,8 @@
+import { randomUUID } from 'node:crypto'
 import { PassThrough } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { toReadEvent } from '../../../../test/double/wire/to-wire.js'
 import { createEsdbReader, type EsdbReader } from '../../src/eventstoredb/read.js'
 
 const hourMs = 3_600_000
@@ -35,4 +38,17 @@ describe.each([
 
     expect(result).toContain(outcome)
   })
+})
+
+it('returns the head of the log without waiting for the server to find one more event', async () => {
+  const record = { position: 7n, stream: 'a', revision: 0, id: randomUUID(), type: 'Happened', isJson: false, created: 0 }
+  const call = startSilentCall(hourMs)
+  call.write(toReadEvent({ event: { ...record, data: new Uint8Array(), metadata: new Uint8Array() } }))
+  const client = { GRPCStreamCreator: () => async () => call }
+
+  const head = createEsdbReader({ client, closing: new AbortController().signal } as never, 1_000).head()
+  await setImmediate()
+  await vi.advanceTimersByTimeAsync(100)
+
+  expect(await head).toBe(7n)
 })
