@@ -58,7 +58,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const corrections = new Map<string, SkewCorrection>()
     for (const event of events) {
       const recordedAt = getEventRecordedAt(event)
-      if (event.foreign !== undefined) {
+      if (event.foreign !== undefined || event.stream === options.rewriteRecordStream) {
         continue
       }
       if (recordedAt < newestRecordedAt) {

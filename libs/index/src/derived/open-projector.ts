@@ -58,6 +58,11 @@ export interface ProjectorOptions extends ReadModelFileOptions {
   /** The name prefixes of other streams to check for foreign events. Their events are not passed to `ReadModelWriter.writeBatch`. */
   readonly monitoredPrefixes?: readonly string[]
   /**
+   * A monitored stream that receives an event after each rewrite. Its events are passed to `ReadModelWriter.writeBatch` to serve as
+   * checkpoints, because a rewrite may leave none of the read model's own events at the end of the log.
+   */
+  readonly rewriteRecordStream?: string
+  /**
    * Projectors that share this mutex take turns while they catch up. They then read each part of the log at about the same time, so a
    * store that shares reads between subscribers parses each event only once.
    */
@@ -66,10 +71,8 @@ export interface ProjectorOptions extends ReadModelFileOptions {
   readonly onStatusChange?: () => void
 }
 
-/** Returns the part of a batch that concerns the matching streams. */
-const selectStreams = (batch: LogBatch, isMatch: (stream: string) => boolean) => ({
-  ...batch,
-  events: batch.events.filter(({ stream }) => isMatch(stream)),
+/** Returns the deletions, changes of settings, and rewrites that concern the matching streams. */
+const selectStreamChanges = (batch: LogBatch, isMatch: (stream: string) => boolean) => ({
   deleted: batch.deleted?.filter(isMatch) ?? [],
   reconfigured: batch.reconfigured?.filter(isMatch) ?? [],
   rewritten: batch.rewritten?.streams.some(isMatch) ? batch.rewritten : undefined,
@@ -142,6 +145,9 @@ export const openProjector = async (
 
   const isSourceStream = (stream: string): boolean => prefixes.some((prefix) => stream.startsWith(prefix))
 
+  const isForWriter = (event: RecordedEvent): boolean =>
+    isSourceStream(event.stream) || (event.stream === options.rewriteRecordStream && !isForeignEvent(event))
+
   const isMonitoredStream = (stream: string): boolean => monitoredPrefixes.includes(getStreamPrefix(stream))
 
   const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
@@ -154,7 +160,8 @@ export const openProjector = async (
       await refreshIfDue().finally(() => updateStatus({ position: batch.at(-1)!.position, failures: 0 }))
     }
     const applyBatch = async (batch: LogBatch): Promise<void> => {
-      const { events, position, caughtUp, deleted, reconfigured, rewritten } = selectStreams(batch, isSourceStream)
+      const { position, caughtUp } = batch
+      const { deleted, reconfigured, rewritten } = selectStreamChanges(batch, isSourceStream)
       if (rewritten && !signal.aborted && buffered.length > 0) {
         await flush(buffered.length)
       }
@@ -165,7 +172,7 @@ export const openProjector = async (
         await rewrite(rewritten)
       }
       writer.reportForeignEvents?.(batch.events.filter((event) => isForeignEvent(event) && !isSourceStream(event.stream)))
-      buffered = buffered.concat(events)
+      buffered = buffered.concat(batch.events.filter(isForWriter))
       if (deleted.length > 0) {
         writer.remove?.(deleted)
       }

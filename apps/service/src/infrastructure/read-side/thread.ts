@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { KeyedMutex } from '#async'
 import { openIndexWriter } from '#index'
-import { createLocalTaskRunner, merkleTreeStreams } from '#ledger'
+import { createLocalTaskRunner, erasuresStream, merkleTreeStreams } from '#ledger'
 import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
@@ -35,7 +35,12 @@ export const createProjectorFactory =
       catchUpMutex,
       onStatusChange: () => onChange(name),
     })
-    const indexOptions = { ...getOptions('directory'), isRoomNotFound, monitoredPrefixes: nonRoomStreams }
+    const indexOptions = {
+      ...getOptions('directory'),
+      isRoomNotFound,
+      monitoredPrefixes: nonRoomStreams,
+      rewriteRecordStream: erasuresStream,
+    }
     const roomIndex = cleanup.adopt(await openIndexWriter(indexOptions), (resource) => resource.stop())
     const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams })
     cleanup.move()
