@@ -65,8 +65,9 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
     expect(await raw.client.getProjectionState(name, { partition: 'nobody' })).toEqual({})
   })
 
-  // Servers after 24.2 use the gRPC codes 5 and 6 for these errors.
   it('responds with NotFound for an unknown name, and with Conflict for a duplicate name', async () => {
+    const [major, minor] = (await raw.client.capabilities).serverVersion.split('.').map(Number)
+    const hasNotFoundCode = major > 24 || (major === 24 && minor > 2)
     const unknownName = `nobody${randomUUID()}`
     for (const call of [
       () => raw.client.getProjectionState(unknownName),
@@ -79,12 +80,12 @@ describe.each(esdbTestServers)('the projection engine on $name', (engine) => {
       () => raw.client.deleteProjection(unknownName),
     ]) {
       expect(await getOutcomeMessage(call())).toMatch(
-        /^(2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$|5 NOT_FOUND: )/,
+        hasNotFoundCode ? /^5 NOT_FOUND: / : /^2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$/,
       )
     }
     const { name } = await createProjection(buildEchoSource)
-    expect(await getOutcomeMessage(raw.client.createProjection(name, buildEchoSource('x')))).toMatch(
-      /^(2 UNKNOWN: Envelope callback expected Updated, received Conflict instead$|6 ALREADY_EXISTS: )/,
+    expect(await getOutcomeMessage(raw.client.createProjection(name, buildEchoSource('x')))).toBe(
+      '2 UNKNOWN: Envelope callback expected Updated, received Conflict instead',
     )
   })
 
