@@ -18,3 +18,25 @@ export const measureInRounds = async <Name extends string, Result>(
   }
   return results
 }
+
+/** A measurement that yields between short slices of its work. */
+export type SlicedRun<Result> = AsyncGenerator<void, Result>
+
+/**
+ * Alternates between the slices of several runs, and returns their results. A virtual machine's speed can change by a quarter within a
+ * minute, so long runs that follow each other cannot be compared.
+ */
+export const interleaveRuns = async <Result>(runs: readonly SlicedRun<Result>[]): Promise<Result[]> => {
+  const results: Result[] = []
+  const unfinished = new Map(runs.entries())
+  while (unfinished.size > 0) {
+    for (const [index, run] of unfinished) {
+      const step = await run.next()
+      if (step.done) {
+        results[index] = step.value
+        unfinished.delete(index)
+      }
+    }
+  }
+  return results
+}

@@ -17,6 +17,8 @@ export interface Service {
   /** Waits until all derived data has caught up with the log. */
   caughtUp(): Promise<void>
   get(path: string): Promise<Response>
+  suspend(): void
+  resume(): void
   /** Suspends the service while something else is measured, then waits until it has processed the resulting events. */
   whileSuspended<Result>(measure: () => Promise<Result>): Promise<Result>
   stop(): Promise<void>
@@ -29,7 +31,10 @@ export interface Service {
 export const startService = async (directory: string, env: Readonly<Record<string, string>> = {}, build = checkout): Promise<Service> => {
   const { secret } = await writeKey(directory)
   const program = runProgram(['serve'], { ...buildTestSettings(directory), NODE_ENV: 'production', ...env }, directory, build)
+  const suspend = (): void => void program.kill('SIGSTOP')
+  const resume = (): void => void program.kill('SIGCONT')
   const stopWithSignal = async (signal: NodeJS.Signals): Promise<void> => {
+    resume()
     program.kill(signal)
     await program.ended
   }
@@ -52,9 +57,11 @@ export const startService = async (directory: string, env: Readonly<Record<strin
     memoryMb: () => readResidentMb(program.pid),
     get,
     caughtUp: waitUntilCaughtUp,
+    suspend,
+    resume,
     whileSuspended: async (measure) => {
-      program.kill('SIGSTOP')
-      const result = await measure().finally(() => program.kill('SIGCONT'))
+      suspend()
+      const result = await measure().finally(resume)
       await waitUntilIdle(program.pid)
       return result
     },

@@ -5,40 +5,51 @@ import { readCpuTimeMs } from '../../support/process-stats.js'
 import { getAgedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'
-import { waitUntilIdle } from '../idle.js'
+import { isIdle } from '../idle.js'
 import type { Measurement } from '../measurement.js'
+import { interleaveRuns, type SlicedRun } from '../rounds.js'
 import { checkout } from '../service.js'
 
 /** The baseline is the `--release` checkout, if given. The targets apply to version 0.3.0. */
 export async function* measureReadModels(bench: Bench): AsyncGenerator<Measurement> {
   const ledger = await getAgedLedger(bench, bench.events / 10)
-  const builds = bench.release === undefined ? [checkout] : [checkout, bench.release]
-  const rounds = builds.map((): (readonly Measurement[])[] => [])
-  for (let round = 0; round < bench.rounds; round += 1) {
-    // Reversing the order spreads a slow period over both builds.
-    for (const build of round % 2 === 0 ? builds : builds.toReversed()) {
-      rounds[builds.indexOf(build)]!.push([...(await measureRebuild(bench, build, ledger)), ...(await measureCallbacks(bench, build))])
-    }
-  }
-  for (const [row, { target, ...measurement }] of rounds[0]![0]!.entries()) {
-    const [values, earlier] = rounds.map((results) => results.flatMap((rows) => rows[row]!.values))
-    const comparison = earlier && { baseline: { name: 'earlier release', values: earlier }, target }
-    yield { ...measurement, values: values!, ...comparison }
-  }
+  yield* await compareBuilds(bench, (build) => measureRebuild(bench, build, ledger))
+  yield* await compareBuilds(bench, (build) => measureCallbacks(bench, build))
 }
 
-const measureRebuild = async (bench: Bench, build: string, ledger: { directory: string; count: number }): Promise<Measurement[]> => {
+const compareBuilds = async (bench: Bench, measure: (build: string) => SlicedRun<Measurement[]>): Promise<Measurement[]> => {
+  const builds = bench.release === undefined ? [checkout] : [checkout, bench.release]
+  const rounds: Measurement[][][] = []
+  for (let round = 0; round < bench.rounds; round += 1) {
+    rounds.push(await interleaveRuns(builds.map(measure)))
+  }
+  return rounds[0]![0]!.map(({ target, ...measurement }, row) => {
+    const [values, earlier] = builds.map((_, build) => rounds.flatMap((results) => results[build]![row]!.values))
+    const comparison = earlier && { baseline: { name: 'earlier release', values: earlier }, target }
+    return { ...measurement, values: values!, ...comparison }
+  })
+}
+
+async function* measureRebuild(bench: Bench, build: string, ledger: { directory: string; count: number }): SlicedRun<Measurement[]> {
   const directory = await bench.copyDirectory(ledger.directory)
   const derived = join(directory, 'derived')
   rmSync(derived, { recursive: true, force: true })
   const service = await bench.service(directory, activitySettings, build)
-  const startedAt = performance.now()
-  const cpuMs = await measureThreads(service.pid, async () => {
+  const readCpuTimes = startCpuTimer(service.pid)
+  let seconds = 0
+  for (let isFinished = false; !isFinished;) {
+    service.suspend()
+    yield
+    service.resume()
+    const startedAt = performance.now()
     // Polling the service during the rebuild would add to its CPU time.
-    await waitUntilIdle(service.pid)
-    await service.caughtUp()
-  })
-  const seconds = (performance.now() - startedAt) / 1000
+    isFinished = await isIdle(service.pid)
+    if (isFinished) {
+      await service.caughtUp()
+    }
+    seconds += (performance.now() - startedAt) / 1000
+  }
+  const cpuMs = readCpuTimes()
   await service.stop()
   const bytes = readdirSync(derived).reduce((sum, name) => sum + statSync(join(derived, name)).size, 0)
   rmSync(directory, { recursive: true })
@@ -50,17 +61,22 @@ const measureRebuild = async (bench: Bench, build: string, ledger: { directory: 
   ]
 }
 
-const measureCallbacks = async (bench: Bench, build: string): Promise<Measurement[]> => {
-  const rooms = bench.isQuick ? 500 : 10_000
+async function* measureCallbacks(bench: Bench, build: string): SlicedRun<Measurement[]> {
+  const [rooms, slices] = bench.isQuick ? [500, 2] : [10_000, 8]
   const count = 2 * rooms
   const service = await bench.service(await bench.createDirectory('callbacks'), {}, build)
   const send = createCallbackSender(bench, service, { run: 'bench', shape: 'lives', rooms, startedAt: Date.now() })
   // Creating the rooms also warms up the service.
   await send({ connections: 32, count: rooms, seconds: 600 })
-  const cpuMs = await measureThreads(service.pid, async () => {
-    await send({ connections: 32, count, seconds: 600 })
-    await service.caughtUp()
-  })
+  const readCpuTimes = startCpuTimer(service.pid)
+  for (let slice = 0; slice < slices; slice += 1) {
+    service.suspend()
+    yield
+    service.resume()
+    await send({ connections: 32, count: count / slices, seconds: 600 })
+  }
+  await service.caughtUp()
+  const cpuMs = readCpuTimes()
   await service.stop()
   return describeCpuTime(`callbacks to ${rooms.toLocaleString('en')} rooms: CPU time per callback`, cpuMs, count, 0.7)
 }
@@ -68,15 +84,16 @@ const measureCallbacks = async (bench: Bench, build: string): Promise<Measuremen
 type CpuTimes = Readonly<Record<'main' | 'worker' | 'process', number>>
 
 /** The read-model worker is the busiest thread apart from the main thread. The remaining threads compile code and collect garbage. */
-const measureThreads = async (pid: number, task: () => Promise<void>): Promise<CpuTimes> => {
+const startCpuTimer = (pid: number): (() => CpuTimes) => {
   const readThreads = () => new Map(readdirSync(`/proc/${pid}/task`).map((id) => [Number(id), readCpuTimeMs(pid, Number(id))]))
   const before = readThreads()
   const processBefore = readCpuTimeMs(pid)
-  await task()
-  const used = new Map([...readThreads()].map(([id, ms]) => [id, ms - (before.get(id) ?? 0)]))
-  const main = used.get(pid)!
-  used.delete(pid)
-  return { main, worker: Math.max(...used.values()), process: readCpuTimeMs(pid) - processBefore }
+  return () => {
+    const used = new Map([...readThreads()].map(([id, ms]) => [id, ms - (before.get(id) ?? 0)]))
+    const main = used.get(pid)!
+    used.delete(pid)
+    return { main, worker: Math.max(...used.values()), process: readCpuTimeMs(pid) - processBefore }
+  }
 }
 
 const describeCpuTime = (label: string, { main, worker, process }: CpuTimes, count: number, atMost: number): Measurement[] => [
