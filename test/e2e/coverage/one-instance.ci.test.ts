@@ -133,6 +133,21 @@ describe('a response whose period overlaps a gap', () => {
     expect(await get('/v1/audit/owner?roomId=hall')).not.toHaveProperty('coverageGaps')
   })
 
+  it('marks a long cached page without changing its content', async () => {
+    const transfers = Array.from({ length: 40 }, (_, index) => ({
+      CallbackCommand: 'Live.CallbackAfterChangeOwner',
+      RoomId: 'hall',
+      CurrentOwner_Account: `主播${index}`,
+      EventTime: Date.now() - 100 + index,
+    }))
+    await sendCallbacks(world, ...transfers)
+    const unmarked = await get('/v1/rooms/hall/owners')
+    await stopFor(90)
+
+    const marked = { ...unmarked, coverageGaps: { count: 1, seconds: expect.any(Number) } }
+    expect([await get('/v1/rooms/hall/owners'), await get('/v1/rooms/hall/owners')]).toEqual([marked, marked])
+  })
+
   it('states the doubt in the sentence and in the report', async () => {
     const query = `roomId=hall&at=${await stopFor(90)}`
     const doubt = expect.stringContaining('may have missed callbacks')

@@ -97,7 +97,12 @@ const setExposedHeader = (reply: FastifyReply, name: string, value: string | und
 /** Every response is a non-empty object. The fields are appended to its JSON, because many pages are cached in serialized form. */
 const markJson = (payload: unknown, marks: CompletenessMarks): unknown => {
   const fields = JSON.stringify(marks)
-  return fields === '{}' ? payload : `${String(payload).slice(0, -1)},${fields.slice(1)}`
+  if (fields === '{}') {
+    return payload
+  }
+  const ending = `,${fields.slice(1)}`
+  // A long page is cached as bytes, which a string operation would decode and encode again.
+  return Buffer.isBuffer(payload) ? Buffer.concat([payload.subarray(0, -1), Buffer.from(ending)]) : String(payload).slice(0, -1) + ending
 }
 
 const markNotFound = (payload: unknown, { expiredBefore, inboxBacklog }: CompletenessMarks): unknown => {
