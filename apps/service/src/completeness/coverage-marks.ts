@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { RoomLedger } from '#ledger'
-import { readLookupSpan, readTrailSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
+import { getTrailSpan, readLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
 import { selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
 import { checkRoomId } from '../audit/validation.js'
 import type { CompletenessMarks } from '../common/completeness.js'
@@ -35,8 +35,8 @@ export const findCoverageMarks = async (
     if (typeof roomId !== 'string' || checkRoomId(roomId)) {
       return {}
     }
-    const readSpan = coveragePeriod === 'trail' ? readTrailSpan : readLookupSpan
-    period = await ledger.queryTimeline(roomId, (timeline) => readSpan(timeline, at))
+    const readSpan = coveragePeriod === 'trail' ? getTrailSpan : readLookupSpan
+    period = await ledger.queryTimeline(roomId, async (timeline) => readSpan(timeline, at))
   }
   const gaps = coverage.findGaps(period)
   if (gaps.length === 0) {

@@ -2,16 +2,11 @@
 import { buildSegmentTimeline, findSegmentAt, type TimeSpan } from '#room'
 import type { RoomTimeline } from '../reading/timeline/room-timeline.js'
 
-const readSegmentFacts = async ({ roomId, segments, reader }: RoomTimeline, index: number) => {
-  const segment = segments[index]!
-  const { facts } = await reader.readSegment(roomId, segment)
-  return [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)]
-}
-
 /** Returns the period from the room's last fact up to and including `at`. */
-export const readLookupSpan = async (timeline: RoomTimeline, at: string): Promise<TimeSpan> => {
-  const facts = await readSegmentFacts(timeline, findSegmentAt(timeline.segments, at))
-  const lastFact = facts.findLast((fact) => fact.at <= at)
+export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline, at: string): Promise<TimeSpan> => {
+  const segment = segments[findSegmentAt(segments, at)]!
+  const { facts } = await reader.readSegment(roomId, segment)
+  const lastFact = [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)].findLast((fact) => fact.at <= at)
   return { from: lastFact ? Date.parse(lastFact.at) : -Infinity, to: Date.parse(at) + 1 }
 }
 
@@ -19,7 +14,7 @@ export const readLookupSpan = async (timeline: RoomTimeline, at: string): Promis
  * Returns the period from the room's creation up to and including `at`. It has no start if the creation was not reported. A destroy does
  * not end it, because the room ID may have been used again.
  */
-export const readTrailSpan = async (timeline: RoomTimeline, at: string): Promise<TimeSpan> => {
-  const [firstFact] = await readSegmentFacts(timeline, 0)
-  return { from: firstFact?.fact.type === 'RoomCreated' ? Date.parse(firstFact.at) : -Infinity, to: Date.parse(at) + 1 }
+export const getTrailSpan = ({ segments }: RoomTimeline, at: string): TimeSpan => {
+  const { firstFactType, firstFactAt } = segments[0]!
+  return { from: firstFactType === 'RoomCreated' ? Date.parse(firstFactAt!) : -Infinity, to: Date.parse(at) + 1 }
 }

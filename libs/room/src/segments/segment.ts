@@ -64,6 +64,7 @@ export interface TimelineSegment {
   readonly lastFactRecordedAt: string
   /** When the first fact occurred, or undefined if the segment has no facts. */
   readonly firstFactAt: string | undefined
+  readonly firstFactType: RecordedFact['type'] | undefined
   /** Whether an ownership period begins in the segment. */
   readonly hasOwnerships: boolean
   /** The periods in which a field's value is unknown. Each period ends in this segment, but may begin in an earlier segment. */
@@ -128,6 +129,7 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
     lastRecordedAt: recordingTimes.at(-1) ?? '',
     lastFactRecordedAt: placed.map(({ fact }) => fact.metadata.recordedAt).reduce(maxTimestamp, ''),
     firstFactAt: placed[0]?.at,
+    firstFactType: placed[0]?.fact.type,
     hasOwnerships: ownerships.length > 0,
     // Discard periods that end before this segment. They are unreliable, because the snapshot contains only a few of the earlier facts.
     uncertainPeriods: findUncertainPeriods(groupByRoomLife(timeline)).filter(({ by }) => by >= start),
