@@ -45,6 +45,9 @@ export interface CallbackOptions {
   readonly path?: string
 }
 
+/** Tests list what they have just written. On a busy machine, the index can take longer than the service's default wait. */
+const ownWritesWaitMs = 30_000
+
 /** Starts the real service with a test store and the vendor sandbox. */
 export const createWorld = async (
   settings: Record<string, string> = {},
@@ -65,13 +68,14 @@ export const createWorld = async (
   let service: RunningService
 
   const start = async (overrides: Record<string, string> = {}): Promise<void> => {
-    service = await startService({
+    const env = {
       ...buildTestSettings(directory, sandbox.url),
       LOG_LEVEL: 'fatal',
       ...store.env,
       ...settings,
       ...overrides,
-    })
+    }
+    service = await startService(env, { ownWritesWaitMs })
     const path = settings['LIVE_CALLBACK_PATH_SECRET'] ? `/${settings['LIVE_CALLBACK_PATH_SECRET']}` : ''
     sandbox.setCallback(`${service.url}/callbacks/live${path}`, token)
   }

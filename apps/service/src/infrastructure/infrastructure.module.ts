@@ -14,6 +14,7 @@ import {
   AUDIT_LOG,
   EVENT_STORE,
   LOG_TASK_RUNNER,
+  OWN_WRITES_WAIT_MS,
   PROJECTIONS,
   RESOURCES,
   ROOM_INDEX,
@@ -30,6 +31,7 @@ export interface InfrastructureOptions {
   readonly apiKeys: ApiKeys | undefined
   readonly resources: Resources
   readonly clock: Clock
+  readonly ownWritesWaitMs?: number | undefined
 }
 
 const sharedProviders: Provider[] = [
@@ -71,13 +73,14 @@ const sharedProviders: Provider[] = [
 /** Provides the settings, the store, the vendor client, and the other services that every feature module may inject. */
 @Module({})
 export class InfrastructureModule {
-  static forRoot({ settings, logger, apiKeys, resources, clock }: InfrastructureOptions): DynamicModule {
+  static forRoot({ settings, logger, apiKeys, resources, clock, ownWritesWaitMs }: InfrastructureOptions): DynamicModule {
     const providers: Provider[] = [
       { provide: SETTINGS, useValue: settings },
       { provide: LOGGER, useValue: logger },
       { provide: API_KEYS, useValue: apiKeys },
       { provide: RESOURCES, useValue: resources },
       { provide: Clock, useValue: clock },
+      { provide: OWN_WRITES_WAIT_MS, useValue: ownWritesWaitMs },
       ...sharedProviders,
     ]
     return { module: InfrastructureModule, global: true, providers, exports: providers }

@@ -5,7 +5,7 @@ import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBar
 import { CallbackIntake, Inbox } from '#ledger/inbox'
 import type { EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
-import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
+import { EVENT_STORE, OWN_WRITES_WAIT_MS, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
 
 export interface IndexLag {
   /** How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
@@ -57,8 +57,9 @@ export class ReadConsistencyService {
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly intake: CallbackIntake,
     private readonly inbox: Inbox,
+    @Inject(OWN_WRITES_WAIT_MS) ownWritesWaitMs?: number,
   ) {
-    this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex })
+    this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex, ownWritesWaitMs })
   }
 
   /** Waits until the store has reached `minPosition`. Returns an error result if the position is invalid or is not reached in time. */

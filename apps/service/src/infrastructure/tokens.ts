@@ -22,6 +22,9 @@ export const ROOM_MUTEX = Symbol('ROOM_MUTEX')
 /** `RoomIndex`: the read model behind lists and searches. */
 export const ROOM_INDEX = Symbol('ROOM_INDEX')
 
+/** `StartOptions.ownWritesWaitMs`, or undefined for the default. */
+export const OWN_WRITES_WAIT_MS = Symbol('OWN_WRITES_WAIT_MS')
+
 /** `AuditLog`: the Merkle tree over all recorded events. */
 export const AUDIT_LOG = Symbol('AUDIT_LOG')
 

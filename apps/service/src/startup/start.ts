@@ -24,6 +24,8 @@ export interface StartOptions {
   readonly inboxOnly?: boolean
   /** Called when the port opens ahead of the store, with a function that closes it without losing a callback. */
   readonly onAcceptingCallbacks?: (close: () => Promise<void>) => void
+  /** How long a read without `minPosition` waits for this instance's writes to be indexed before it reports `indexLag`. Default: 500. */
+  readonly ownWritesWaitMs?: number
 }
 
 /** Loading Nest takes about a second, so it is imported while the store opens and the worker thread starts. */
@@ -107,7 +109,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
       untilStarted.use(setTimeout(continueWithoutStore, forwardingDelayMs))
       options.onAcceptingCallbacks?.(() => closePort(port))
     }
-    const { lifecycle, http } = await createApp({ ...context, resources: await opening }, port)
+    const { lifecycle, http } = await createApp({ ...context, resources: await opening, ownWritesWaitMs: options.ownWritesWaitMs }, port)
     const url = await lifecycle.start(http, { waitsForStore: earlyInbox !== undefined })
     cleanup.defer(() => lifecycle.stop(http))
     return url

@@ -10,6 +10,8 @@ export interface ReadConsistencyBarrierDeps {
   readonly store: EventStore
   readonly ledger: RoomLedger
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
+  /** How long a read without `minPosition` waits for this instance's own writes. Default: 500. */
+  readonly ownWritesWaitMs?: number | undefined
 }
 
 /** The data source for a response. The room streams (`ledger`) are always up to date, while the room index can lag. */
@@ -17,24 +19,24 @@ type ReadModel = 'ledger' | 'roomIndex'
 
 /** The maximum time that a read waits for a read model or projection to catch up. */
 export const maxCatchUpWaitMs = 5000
-/** How long a read without `minPosition` waits for this instance's own writes. */
-const ownWritesWaitMs = 500
+/** How long a position may be missing from the log before an erasure is considered as the cause. */
+const erasureCheckDelayMs = 500
 /** How often to check whether the event log has reached the requested position. */
 const pollIntervalMs = 50
 
 /**
  * Provides read-your-writes consistency. The returned function resolves when the read model has reached `minPosition`, a `position` from
  * an earlier response. It returns a `Refusal` if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
- * to 500 ms for this instance's own writes, and then lets the read proceed.
+ * to `ownWritesWaitMs` for this instance's own writes, and then lets the read proceed.
  */
-export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadConsistencyBarrierDeps) => {
+export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWritesWaitMs = 500 }: ReadConsistencyBarrierDeps) => {
   /**
    * Returns true if any erasure has taken place. An erasure can rename a room's stream, so positions in the old stream can no longer be
    * found. Such positions are treated as already reached.
    */
   const hasAnyErasure = async (): Promise<boolean> => (await readFirstOwnEvent(store, erasuresStream)) !== undefined
   const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
-    const erasureCheckAt = deadline - maxCatchUpWaitMs + ownWritesWaitMs
+    const erasureCheckAt = deadline - maxCatchUpWaitMs + erasureCheckDelayMs
     do {
       for await (const event of store.raw.readStream(stream, { from: revision, limit: 1 })) {
         return event.position
