@@ -85,11 +85,14 @@ export const createRoomLedger = (
   })
   /** Emits the name of a stream after this process has appended to it. */
   const changes = new EventEmitter().setMaxListeners(0)
-  let newestPosition = -1n
+  let newestWrite = { position: -1n, restoreCount: 0 }
 
+  const countRestores = (): number => store.logReplacements?.count ?? 0
+  // A restored log is shorter, so reads would wait in vain for a position from before the restore.
+  const lastWrittenPosition = (): bigint => (newestWrite.restoreCount === countRestores() ? newestWrite.position : -1n)
   const noteWrittenPosition = (position: bigint): void => {
-    if (position > newestPosition) {
-      newestPosition = position
+    if (position > lastWrittenPosition()) {
+      newestWrite = { position, restoreCount: countRestores() }
     }
   }
   const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(toRoomStreamName(roomId))).state
@@ -132,8 +135,8 @@ export const createRoomLedger = (
     queryTimeline: <Result>(roomId: string, run: (timeline: RoomTimeline) => Promise<Result>): Promise<Result> =>
       timelines.query(roomId, run),
 
-    /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
-    lastWrittenPosition: (): bigint => newestPosition,
+    /** Returns the log position of the newest event that this ledger has written since the last restore, or -1n if there is none. */
+    lastWrittenPosition,
 
     /**
      * Notes the position of an event that this process wrote outside a room's stream, such as a seat event. Later reads wait for the room

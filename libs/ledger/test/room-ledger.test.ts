@@ -95,3 +95,20 @@ describe('recording events', () => {
     ])
   })
 })
+
+describe('the position that reads wait for', () => {
+  it('starts over when the server is restored from a backup, but not when caches are invalidated', () => {
+    const store = { ...createMemoryStore(), logReplacements: { count: 0, check: async () => undefined } }
+    const ledger = createRoomLedger(store)
+    ledger.noteWrittenPosition(90n)
+    store.invalidation.invalidate('all')
+    expect(ledger.lastWrittenPosition()).toBe(90n)
+
+    store.logReplacements.count += 1
+    expect(ledger.lastWrittenPosition()).toBe(-1n)
+
+    ledger.noteWrittenPosition(40n)
+    ledger.noteWrittenPosition(30n)
+    expect(ledger.lastWrittenPosition()).toBe(40n)
+  })
+})
