@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import request from 'supertest'
+import { maxCatchUpWaitMs } from '#ledger'
 import { createSandbox, type Sandbox, type SandboxOptions } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
@@ -46,7 +47,7 @@ export interface CallbackOptions {
 }
 
 /** Tests list what they have just written. On a busy machine, the index can take longer than the service's default wait. */
-const ownWritesWaitMs = 30_000
+const ownWritesWaitMs = maxCatchUpWaitMs
 
 /** Starts the real service with a test store and the vendor sandbox. */
 export const createWorld = async (
