@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { request as httpRequest } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
@@ -179,7 +180,9 @@ describe('a service that forwards before-hooks to a backend', () => {
       for (const upload of uploads) {
         upload.on('error', () => undefined).flushHeaders()
       }
-      await expect.poll(async () => (await send(world, otherCallback, otherCallback.CallbackCommand)).status).toBe(503)
+      // A rejected upload shows that the limit is reached. A callback sent earlier could keep the last upload from getting its slot.
+      await Promise.any(uploads.map((upload) => once(upload, 'response')))
+      expect((await send(world, otherCallback, otherCallback.CallbackCommand)).status).toBe(503)
       expect(await send(world, buildGiftCallback('overloaded'))).toEqual({ status: 200, body: decline })
     } finally {
       for (const upload of uploads) {
