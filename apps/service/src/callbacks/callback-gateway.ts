@@ -64,12 +64,13 @@ export class CallbackGateway {
   }
 
   /**
-   * Waits until every callback that has been responded to is in the store.
+   * Waits until every callback that has been responded to is in the store, and has left no trace in the inbox.
    * @throws StoreUnavailableError
    */
   async flush(): Promise<void> {
     await this.beforeHooks.flush()
     await this.intake.flush()
+    this.inbox.removeFragments()
   }
 
   /** Finishes the before-hooks and forwarding attempts in flight. Call it after the port has closed. */

@@ -43,6 +43,8 @@ interface Batch {
 
 const entryOverheadBytes = 512
 const maxPageBytes = 4 * 1024 * 1024
+/** Rewriting a larger file after every page would block the event loop, and make the cost of a drain quadratic. */
+const maxRoutineRewriteBytes = 4 * 1024 * 1024
 const minFreeDiskBytes = 1024 * 1024
 /** A failed write makes the inbox unhealthy only for this long, because a proxy sends nothing that could show a recovery. */
 const failureTtlMs = 5_000
@@ -169,6 +171,32 @@ export class Inbox {
       this.updateState(db, -Number(changes))
     })
     this.isFull = false
+    this.deleteFileIfEmpty()
+    if (this.committedBytes <= maxRoutineRewriteBytes) {
+      try {
+        this.removeFragments()
+      } catch (err) {
+        this.options.logger.warn({ err, file: this.path }, 'Fragments of drained callbacks may remain in the inbox until it is empty')
+      }
+    }
+  }
+
+  /**
+   * Rewrites the file. SQLite overwrites a deleted row, but not the copies that it left in unused space when it moved the row earlier.
+   * @throws InboxUnavailableError
+   */
+  removeFragments(): void {
+    if (this.committedBacklog.waiting === 0) {
+      return
+    }
+    try {
+      this.withFile((db) => {
+        db.exec('VACUUM')
+        this.updateState(db, 0)
+      })
+    } catch (cause) {
+      throw new InboxUnavailableError('the inbox cannot be written', { cause })
+    }
     this.deleteFileIfEmpty()
   }
 

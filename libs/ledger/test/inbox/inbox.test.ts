@@ -1,11 +1,13 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { DatabaseSync } from 'node:sqlite'
+import { describe, expect, it, vi } from 'vitest'
 import { getInboxPath, Inbox, InboxInUseError, listDamagedInboxFiles, readInboxBacklog } from '#ledger/inbox'
-import { findFilesContaining, readFilesIn } from '../../../../test/support/file-search.js'
+import { findFilesContaining } from '../../../../test/support/file-search.js'
 import { buildCreateCallback } from '../../../../test/support/on-air-steps.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { addUnevenEntries, findOldestTrace } from './inbox-traces.js'
 import { createDataDir, openIntake } from './intake-fixture.js'
 
 const count = 200
@@ -24,11 +26,41 @@ describe('the inbox file', () => {
     for (let removed = 30; removed < count; removed += 30) {
       inbox.removeThrough(removed)
 
-      const text = [...readFilesIn(dataDir).values()].join()
-      expect(Math.min(...Array.from(text.matchAll(/host-(\d+)\./g), ([, index]) => Number(index)))).toBe(removed)
+      expect(findOldestTrace(dataDir)).toBe(removed)
     }
     inbox.removeThrough(count)
     expect(findFilesContaining(dataDir, 'host-')).toEqual([])
+  })
+
+  it.each([38, 42, 47])('has no trace of a removed callback that SQLite had moved to another page (seed %i)', async (seed) => {
+    const dataDir = createDataDir()
+    const { inbox } = openIntake(dataDir)
+    await addUnevenEntries(inbox, count, seed)
+
+    for (const removed of [20, 40, 60]) {
+      inbox.removeThrough(removed)
+
+      expect(findOldestTrace(dataDir)).toBe(removed)
+      expect(inbox.readOldest(count)).toHaveLength(count - removed)
+    }
+  })
+
+  it('is still drained if the disk is too full to rewrite it', async () => {
+    const { inbox, intake, start, messages } = await fillInbox()
+    const store = createMemoryStore()
+    using _fullDisk = vi.spyOn(DatabaseSync.prototype, 'exec').mockImplementation(function (this: DatabaseSync, sql) {
+      if (sql === 'VACUUM') {
+        throw new Error('database or disk is full')
+      }
+      this.prepare(sql).run()
+    })
+    expect(() => inbox.removeFragments()).toThrow('the inbox cannot be written')
+
+    start(store)
+    await intake.flush()
+
+    expect(await Array.fromAsync(store.readAll())).toHaveLength(count)
+    expect(messages.join()).toContain('Fragments of drained callbacks')
   })
 
   it('is closed with a warning if callbacks still wait', async () => {
