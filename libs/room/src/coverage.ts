@@ -1,6 +1,6 @@
 // Derives the periods in which callbacks may have been missed from what the instances reported. Numeric times are Unix milliseconds.
 
-export type CoverageCause = 'not-running' | 'rejecting' | 'restored' | 'instance-silent'
+export type CoverageCause = 'not-running' | 'not-arriving' | 'declared' | 'rejecting' | 'restored' | 'instance-silent'
 
 /** A period in which callbacks may have been missed. */
 export interface CoverageGap {

@@ -5,6 +5,8 @@ type Translations = { readonly en: string; readonly zh: string }
 
 const causes: Readonly<Record<CoverageCause, Translations>> = {
   'not-running': { en: 'it was not running', zh: '服务未运行' },
+  'not-arriving': { en: 'they were not reaching it', zh: '回调未能送达' },
+  declared: { en: 'an administrator reported an outage', zh: '管理员报告了一次中断' },
   rejecting: { en: 'it was rejecting them', zh: '服务拒收回调' },
   restored: { en: 'a restore lost that period', zh: '恢复备份时丢失了这段记录' },
   'instance-silent': { en: 'one of its instances stopped reporting', zh: '有实例停止了上报' },
