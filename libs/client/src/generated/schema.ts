@@ -3057,7 +3057,7 @@ export interface components {
         /** @description Null while the gap continues. */
         to: string | null
         /** @enum {string} */
-        cause: 'restored' | 'instance-silent' | 'not-running' | 'rejecting'
+        cause: 'restored' | 'instance-silent' | 'not-running' | 'not-arriving' | 'declared' | 'rejecting'
       }[]
       nextCursor: string | null
     }
