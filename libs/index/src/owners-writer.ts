@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime } from '#index/derived'
-import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, type OwnerTrailItem, type RecordedFact, type RoomState } from '#room'
+import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, ownerFactTypes, type OwnerTrailItem, type RoomState } from '#room'
 import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
 import type { TableWriter } from './room-change.js'
 
@@ -106,8 +106,6 @@ const toRows = (state: RoomState, trail: readonly OwnerTrailItem[]) => {
   }
   return { ownerships, named: namedOwners }
 }
-
-const ownerFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
 /** Returns false if there are no new events, or if they all come after the existing events and cannot affect the owner. */
 const mayChangeOwnerships = ({ facts: before }: RoomState, { facts }: RoomState): boolean => {

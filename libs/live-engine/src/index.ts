@@ -19,7 +19,7 @@ export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
 export type { ConfigurationFault } from './client/configuration-faults.js'
 export { createLiveEngine, type LiveEngineClient, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
 export type { CallPermitResult, CallPermit } from './client/rate-limiter.js'
-export type { NewRoomInfo, UpdatableRoomInfo, VendorRoom } from './room-info.js'
+export { toVendorFieldName, type NewRoomInfo, type UpdatableRoomInfo, type VendorRoom } from './room-info.js'
 export {
   isRoomNotFound,
   isRoomIdTakenByCaller,

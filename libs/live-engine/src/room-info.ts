@@ -26,6 +26,8 @@ const infoFields = {
 } as const satisfies Record<keyof RoomInfo, readonly [keyof VendorRoomInfo, FieldType]>
 const infoEntries = Object.entries(infoFields)
 
+export const toVendorFieldName = (name: keyof RoomInfo): string => infoFields[name][0]
+
 const statisticFields = {
   totalViewers: 'TotalViewers',
   totalGiftsSent: 'TotalGiftsSent',

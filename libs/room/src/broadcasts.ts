@@ -2,6 +2,7 @@
 import { getOwnerPeriodsInLife, groupByRoomLife, type RoomLifeSpan, type FieldValuePeriod } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, Statistics } from './events.js'
+import { selectFactTypes } from './fact-types.js'
 import type { BroadcastOnAirSummary } from './on-air/certain-time.js'
 import type { OnAirPeriod } from './on-air/periods.js'
 import type { OnAirWarning } from './on-air/warnings.js'
@@ -138,7 +139,7 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
   return starts
 }
 
-const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
+const broadcastFactTypes = selectFactTypes('ownership', 'info')
 
 /**
  * True if this type of event can change a broadcast even when it arrives in order. Other types matter only when they arrive late, because a

@@ -1,7 +1,6 @@
 /** Decides which events to append when the vendor reports a change, a client sends a command, or the vendor responds to a command. */
 import { getInitialLifecycle, isRemovedByRetention } from './emptied-lives.js'
 import {
-  isFact,
   type Actor,
   type Fact,
   type OperationKind,
@@ -11,6 +10,7 @@ import {
   type Request,
   type RoomEventMetadata,
 } from './events.js'
+import { isFact } from './fact-types.js'
 import { getParametersToVerify, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'

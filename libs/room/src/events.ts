@@ -304,20 +304,6 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
 }
 export type RecordedFact = RoomEvent & Fact
 
-export const factTypes = [
-  'RoomCreated',
-  'RoomUpdated',
-  'OwnerChanged',
-  'RoomDestroyed',
-  'RoomMetadataSet',
-  'RoomMetadataDeleted',
-  'RoomAdminsChanged',
-  'RoomObserved',
-] as const satisfies readonly Fact['type'][]
-const factTypeSet = new Set<string>(factTypes)
-
-export const isFact = (event: { readonly type: string }): event is RecordedFact => factTypeSet.has(event.type)
-
 /** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
 export const isImported = ({ metadata, backfilled }: Pick<RoomEvent, 'metadata' | 'backfilled'>): boolean =>
   backfilled?.isImported ?? metadata.callback?.receivedFrom === 'import'

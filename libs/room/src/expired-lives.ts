@@ -4,7 +4,8 @@
  */
 import { groupByRoomLife, type RoomLifeSpan } from './as-of.js'
 import { getInitialLifecycle, type EmptiedEventData } from './emptied-lives.js'
-import { isFact, type RecordedFact, type RoomEvent } from './events.js'
+import type { RecordedFact, RoomEvent } from './events.js'
+import { isFact } from './fact-types.js'
 import { getOperationId, isOperationOpen, isRequestOrOutcome } from './operations.js'
 import { extractReviews } from './reviews.js'
 import { foldRoom } from './room.js'

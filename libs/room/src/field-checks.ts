@@ -39,6 +39,3 @@ export const objectWith = (checksByName: Readonly<Record<string, Check>>): Check
 export const optionalString = optional(isString)
 /** Accepts a string or `null`, because erased text is stored as `null`. */
 export const isText: Check = (value) => value === null || isString(value)
-export const optionalText = optional(isText)
-export const optionalNumber = optional(isNumber)
-export const optionalBoolean = optional(isBoolean)

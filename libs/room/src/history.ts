@@ -98,7 +98,11 @@ const getMetadataAndAdminValues = ({ type, data }: RecordedFact): readonly Field
       return data.keys.map((key) => [`metadata.${key}`, null])
     case 'RoomAdminsChanged':
       return data.admins.map((account) => [`admin.${account}`, data.change === 'add'])
-    default:
+    case 'RoomCreated':
+    case 'RoomUpdated':
+    case 'OwnerChanged':
+    case 'RoomDestroyed':
+    case 'RoomObserved':
       return []
   }
 }

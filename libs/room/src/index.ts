@@ -14,6 +14,9 @@
 
 // The events in a room's stream.
 export * from './events.js'
+export * from './fact-types.js'
+export { findEventRules, roomInfoRules } from './event-rules.js'
+export type { FieldRule, StringKind } from './field-rules.js'
 export * from './per-room-streams.js'
 export * from './room-stream.js'
 export * from './validate-event.js'

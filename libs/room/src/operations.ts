@@ -1,20 +1,19 @@
 /** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
-import {
-  factTypes,
-  isFact,
-  type Fact,
-  type Notice,
-  type OperationKind,
-  type OperationParameters,
-  type Outcome,
-  type RecordedFact,
-  type Request,
-  type Requester,
-  type RoomEvent,
-  type RoomEventMetadata,
-  type Statistics,
-  type VendorAnswer,
+import type {
+  Fact,
+  Notice,
+  OperationKind,
+  OperationParameters,
+  Outcome,
+  RecordedFact,
+  Request,
+  Requester,
+  RoomEvent,
+  RoomEventMetadata,
+  Statistics,
+  VendorAnswer,
 } from './events.js'
+import { factTypes, isFact } from './fact-types.js'
 import {
   addEvidenceFromAcceptedCommand,
   addEvidenceFromFact,

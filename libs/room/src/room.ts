@@ -1,6 +1,7 @@
 /** Folds the events of a room's stream into its state. */
 import { updateEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
-import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
+import type { RecordedFact, RoomEvent, Statistics } from './events.js'
+import { isFact } from './fact-types.js'
 import { provesRoomWasRecreated } from './lost-lives.js'
 import {
   buildOperations,
@@ -319,7 +320,10 @@ const applyFact = (previous: Life, { fact, summary, at }: RoomTimelineEntry<Reco
         destroyedBy: [fact.id],
         statistics: fact.data.statistics ?? null,
       }
-    default:
+    case 'RoomCreated':
+    case 'RoomUpdated':
+    case 'OwnerChanged':
+    case 'RoomObserved':
       return life
   }
 }

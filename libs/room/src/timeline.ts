@@ -3,6 +3,7 @@
  * result depends only on the set of events, never on the order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
+import { getFactRank } from './fact-types.js'
 import { findStartOfUnreportedLife } from './lost-lives.js'
 
 /**
@@ -91,27 +92,13 @@ export const summarizeFact = (fact: RecordedFact): FactSummary => {
   return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, from, to, exists }
 }
 
-/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
-const rankByType: Record<string, number> = {
-  RoomCreated: 0,
-  RoomMetadataSet: 1,
-  RoomMetadataDeleted: 1,
-  RoomAdminsChanged: 1,
-  RoomUpdated: 2,
-  OwnerChanged: 3,
-  RoomObserved: 4,
-  RoomDestroyed: 5,
-}
-
 export type FactSortKey = Pick<FactSummary, 'eventId' | 'type' | 'occurredAt'>
 
 export const getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }: RoomEvent): FactSortKey => ({ eventId, type, occurredAt })
 
 /** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
 export const compareFacts = (a: FactSortKey, b: FactSortKey): number =>
-  compareStrings(a.occurredAt, b.occurredAt) ||
-  (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) ||
-  compareStrings(a.eventId, b.eventId)
+  compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId)
 
 /** Returns the later of two timestamps, which must have the same format. */
 export const maxTimestamp = (a: string, b: string): string => (a > b ? a : b)

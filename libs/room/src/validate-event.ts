@@ -1,102 +1,16 @@
-import { emptiedEventType, type livesEmptiedEventType } from './emptied-lives.js'
-import { currentSchemaVersion, type RoomEvent, type RoomInfo, type Statistics } from './events.js'
-import {
-  arrayOf,
-  findInvalidField,
-  isBoolean,
-  isNumber,
-  isObject,
-  isString,
-  isText,
-  isTime,
-  objectWith,
-  oneOf,
-  optional,
-  optionalBoolean,
-  optionalNumber,
-  optionalString,
-  optionalText,
-  type Check,
-  type FieldChecks,
-  type Fields,
-} from './field-checks.js'
-import type { OnAirReport } from './on-air/events.js'
-import type { reviewEventType } from './reviews.js'
+import { emptiedEventType } from './emptied-lives.js'
+import { onAirEventRules, roomEventRules } from './event-rules.js'
+import { currentSchemaVersion } from './events.js'
+import { findInvalidField, isString, isTime, objectWith, optional, optionalString, type FieldChecks, type Fields } from './field-checks.js'
+import { listChecks, type FieldRules } from './field-rules.js'
 import type { StoredEvent } from './room-stream.js'
-
-const infoFields: Record<keyof RoomInfo, Check> = {
-  roomName: optionalText,
-  maxMemberCount: optionalNumber,
-  isMessageDisabled: optionalBoolean,
-  coverUrl: optionalText,
-  category: optional(arrayOf(isNumber)),
-  activityStatus: optionalNumber,
-  isPublicVisible: optionalBoolean,
-  takeSeatMode: optionalString,
-  notice: optionalText,
-  roomType: optionalString,
-  seatTemplate: optionalString,
-  isSeatEnabled: optionalBoolean,
-  maxSeatCount: optionalNumber,
-  customInfo: optionalText,
-  backgroundUrl: optionalText,
-  isUnlimitedRoomEnabled: optionalBoolean,
-}
-const statisticsFields: Record<keyof Statistics, Check> = {
-  totalViewers: optionalNumber,
-  totalGiftsSent: optionalNumber,
-  totalGiftCoins: optionalNumber,
-  totalUniqueGiftSenders: optionalNumber,
-  totalLikesReceived: optionalNumber,
-}
-const info = objectWith(infoFields)
-const statistics = optional(objectWith(statisticsFields))
-const vendor = objectWith({ requestId: optionalString, errorCode: optionalNumber, errorInfo: optionalText })
-const requestedBy = objectWith({ kind: isString, id: isString, onBehalfOf: optionalString })
-const request = {
-  operationId: isString,
-  roomId: isString,
-  parameters: objectWith({ ...infoFields, owner: optionalString, newOwner: optionalString }),
-  reason: optionalText,
-  requestedBy,
-}
-
-const dataFields: Record<RoomEvent['type'] | typeof reviewEventType | typeof livesEmptiedEventType, Readonly<Record<string, Check>>> = {
-  RoomCreated: { roomId: isString, owner: optionalString, info },
-  RoomUpdated: { roomId: isString, info },
-  OwnerChanged: { roomId: isString, from: optionalString, to: isString },
-  RoomDestroyed: {
-    roomId: isString,
-    cause: isText,
-    statistics,
-    lastInfo: optional(objectWith({ ...infoFields, owner: optionalString })),
-  },
-  RoomMetadataSet: { roomId: isString, entries: (value) => isObject(value) && Object.values(value).every(isText) },
-  RoomMetadataDeleted: { roomId: isString, keys: arrayOf(isString) },
-  RoomAdminsChanged: { roomId: isString, change: oneOf('add', 'delete'), admins: arrayOf(isString) },
-  RoomObserved: { roomId: isString, exists: isBoolean, owner: optionalString, info: optional(info) },
-  RoomCreationRequested: request,
-  RoomUpdateRequested: request,
-  OwnerChangeRequested: request,
-  RoomDestructionRequested: request,
-  RequestAccepted: { operationId: isString, vendor, statistics },
-  RequestRejected: { operationId: isString, vendor, cause: optionalString },
-  RequestUnresolved: { operationId: isString, cause: isString, vendor: optional(vendor) },
-  SubjectErased: { erasureId: isString },
-  LivesEmptied: { erasureId: isString },
-  AnomalyReviewed: { eventId: isString, kinds: arrayOf(isString), note: isText, requestedBy },
-}
-const onAirDataFields: Record<OnAirReport['type'], Readonly<Record<string, Check>>> = {
-  SeatsChanged: { roomId: isString, seats: arrayOf(objectWith({ index: isNumber, account: isText })) },
-  PresenceChanged: { roomId: isString, accounts: arrayOf(isString), online: isBoolean, cause: isText },
-}
 
 type ChecksByType = ReadonlyMap<string, FieldChecks>
 
-const toChecksByType = (fieldsByType: Readonly<Record<string, Readonly<Record<string, Check>>>>): ChecksByType =>
-  new Map(Object.entries(fieldsByType).map(([type, fields]) => [type, Object.entries(fields)]))
-const roomDataChecks = toChecksByType(dataFields)
-const onAirDataChecks = toChecksByType(onAirDataFields)
+const toChecksByType = (rulesByType: Readonly<Record<string, FieldRules>>): ChecksByType =>
+  new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]))
+const roomDataChecks = toChecksByType(roomEventRules)
+const onAirDataChecks = toChecksByType(onAirEventRules)
 
 const metadataChecks: FieldChecks = Object.entries({
   schema: (value: unknown) => Number.isInteger(value) && (value as number) >= 1,

@@ -20,7 +20,10 @@ interface Entry {
 /** The ledger's projections are stateless. Their handlers return nothing, because a return value would replace the state. */
 type ProjectionHandler = (state: object, event: ProjectionEvent) => void
 
-declare function fromCategory(name: string): { when(handlers: { [type: string]: ProjectionHandler }): void }
+/** Both projections must handle every type of fact. The server silently skips an event that has no handler. */
+type FactHandlers = Record<import('../../room/src/events.js').Fact['type'], ProjectionHandler>
+
+declare function fromCategory(name: string): { when(handlers: FactHandlers): void }
 declare function emit(stream: string, type: string, body: object): void
 
 /** The combined fields of all room event types. The event's type determines which fields are present. */

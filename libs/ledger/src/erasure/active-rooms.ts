@@ -8,6 +8,7 @@ import {
   readRoomEvents,
   toOnAirStreamName,
   toRoomStreamName,
+  selectFactTypes,
   type OnAirEvent,
 } from '#room'
 import type { EventLog, EventReplacement, JsonObject, RecordedEvent } from '#store'
@@ -30,7 +31,7 @@ export interface ErasureBlocker {
   readonly roomId: string | null
 }
 
-const attributeFactTypes = new Set(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted'])
+const attributeFactTypes = selectFactTypes('info', 'metadata')
 
 /** Drops the facts that affect neither the room's status, its owner and admins, nor an operation. The first one stays, because it can open the room. */
 const withoutAttributeChanges = (events: EventPage): EventPage => {

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { mapWithoutBlocking } from '#async'
 import { isAuditedStream } from '#audit'
-import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
+import { toVendorFieldName } from '#live-engine'
+import { getRoomIdOfStream, isFact, roomInfoRules, roomStreamPrefix, type RoomInfo } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
 import type { MentionPolicy } from '../rewrite/journal-entries.js'
 import { keptCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
@@ -66,8 +67,9 @@ interface StreamContext {
   readonly simultaneousIds: ReadonlyMap<unknown, readonly string[]>
 }
 
-/** The fields of a callback body that hold the room name, cover URL, and notice. */
-const appearanceFieldsInBody = new Set(['RoomName', 'CoverURL', 'Notice'])
+const appearanceFieldsInBody = new Set(
+  (Object.keys(roomInfoRules) as (keyof RoomInfo)[]).filter((name) => roomInfoRules[name].kind === 'appearance').map(toVendorFieldName),
+)
 
 const hasSameContent = (a: RecordedEvent, b: RecordedEvent): boolean =>
   a.stream === b.stream && isDeepStrictEqual(a.data, b.data) && isDeepStrictEqual(a.metadata, b.metadata)

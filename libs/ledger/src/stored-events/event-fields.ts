@@ -1,19 +1,15 @@
 /** Describes what each field of a stored event contains, so that an erasure treats accounts, room IDs, and free text differently. */
 import { unescape } from 'node:querystring'
+import { findEventRules, roomInfoRules, type FieldRule, type StringKind } from '#room'
 import type { Json, JsonObject, RecordedEvent } from '#store'
 import { accessEventType } from '../streams.js'
 
 /**
- * - `account`: a vendor account, or the person that a credential acted for.
- * - `room`: a room ID.
+ * The kinds of a room's strings, and two more:
  * - `stream`: a stream name, which may contain a room ID.
- * - `appearance`: the room name, cover URL, or notice.
- * - `free-text`: other text that can identify a person without containing the account.
- * - `text`: text that can mention an account but is never removed as a whole, such as a metadata key.
  * - `credential-filter`: a search term for a credential ID. A user may have entered an account ID there instead.
- * - `other`: a fixed value, a credential ID, an event ID, or a cursor.
  */
-export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'credential-filter' | 'other'
+export type FieldKind = StringKind | 'stream' | 'credential-filter'
 
 /** Returns the new value of a field. It must not return null for an object key or a URL path segment. */
 export type FieldMapper = (value: string, kind: FieldKind, field: string) => string | null
@@ -23,13 +19,16 @@ type EventContent = Pick<RecordedEvent, 'type' | 'data' | 'metadata'>
 const toKindMap = (fieldsByKind: Partial<Record<FieldKind, readonly string[]>>): ReadonlyMap<string, FieldKind> =>
   new Map(Object.entries(fieldsByKind).flatMap(([kind, fields]) => fields.map((field) => [field, kind as FieldKind] as const)))
 
-const eventFieldKinds = toKindMap({
-  account: ['owner', 'newOwner', 'admins', 'account', 'accounts', 'onBehalfOf'],
-  room: ['roomId', 'roomIds'],
-  appearance: ['roomName', 'coverUrl', 'notice'],
-  'free-text': ['customInfo', 'reason', 'note'],
-  text: ['backgroundUrl', 'errorInfo', 'keys'],
-})
+/** The kinds of the fields that have no rule in `#room`: those of the ledger's own records, such as holds and webhooks. */
+const recordFieldKinds = new Map<string, FieldKind | undefined>([
+  ...Object.entries(roomInfoRules).map(([name, { kind }]) => [name, kind] as const),
+  ...toKindMap({
+    account: ['owner', 'newOwner', 'admins', 'account', 'accounts', 'onBehalfOf'],
+    room: ['roomId', 'roomIds'],
+    'free-text': ['reason', 'note'],
+    text: ['errorInfo', 'keys'],
+  }),
+])
 
 const parameterKinds = toKindMap({
   account: ['account', 'subject', 'person', 'owner', 'onBehalfOf'],
@@ -45,26 +44,28 @@ export const getParameterKind = (name: string): FieldKind => parameterKinds.get(
 const mapEntries = (object: Json | undefined, map: (key: string, value: Json) => readonly [string, Json]): JsonObject =>
   Object.fromEntries(Object.entries(object as JsonObject).map(([key, value]) => map(key, value as Json)))
 
-const mapJson = (value: Json, field: string, type: string, map: FieldMapper): Json => {
+const mapJson = (value: Json, field: string, rule: FieldRule | undefined, map: FieldMapper): Json => {
   if (typeof value === 'string') {
-    // `from` and `to` are accounts only in `OwnerChanged` events. In other events, `from` is a cursor.
-    const isOwner = type === 'OwnerChanged' && (field === 'from' || field === 'to')
-    return map(value, isOwner ? 'account' : (eventFieldKinds.get(field) ?? 'other'), field === 'keys' ? `metadata.${value}` : field)
+    return map(value, rule?.kind ?? recordFieldKinds.get(field) ?? 'other', field === 'keys' ? `metadata.${value}` : field)
   }
   if (typeof value !== 'object' || value === null) {
     return value
   }
   if (Array.isArray(value)) {
-    return value.map((item: Json) => mapJson(item, field, type, map))
+    return value.map((item: Json) => mapJson(item, field, rule, map))
   }
-  if (field === 'entries') {
+  const isDictionary = rule ? rule.kind !== undefined : field === 'entries'
+  if (isDictionary) {
     return mapEntries(value, (key, text) => [
       map(key, 'text', `metadata.${key}`)!,
       typeof text === 'string' ? map(text, 'free-text', `metadata.${key}`) : text,
     ])
   }
   // `lanes` is keyed by the names of the streams whose deliveries are delayed. These names can contain room IDs.
-  return mapEntries(value, (key, inner) => [field === 'lanes' ? map(key, 'stream', field)! : key, mapJson(inner, key, type, map)])
+  return mapEntries(value, (key, inner) => [
+    field === 'lanes' ? map(key, 'stream', field)! : key,
+    mapJson(inner, key, rule?.fields?.[key], map),
+  ])
 }
 
 const mapAccessPath = (path: string, route: string, map: FieldMapper): string => {
@@ -87,7 +88,7 @@ const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
       return [field, mapAccessPath(String(value), String(data['route']), map)]
     }
     if (field !== 'query') {
-      return [field, mapJson(value, field, accessEventType, map)]
+      return [field, mapJson(value, field, undefined, map)]
     }
     // In the list of owner changes, `by` also selects vendor accounts.
     const isAccountFilter = (name: string): boolean => name === 'by' && data['route'] === '/v1/audit/owner-changes'
@@ -122,7 +123,10 @@ export const mapEventFields = ({ type, data, metadata }: EventContent, map: Fiel
   data:
     type === accessEventType
       ? mapAccessRecord(data, map)
-      : mapEntries(data, (field, value) => [field, field === 'response' ? value : mapJson(value, field, type, map)]),
+      : mapEntries(data, (field, value) => [
+          field,
+          field === 'response' ? value : mapJson(value, field, findEventRules(type)?.[field], map),
+        ]),
   metadata: mapMetadata(metadata, map),
 })
 

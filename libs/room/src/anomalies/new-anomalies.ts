@@ -1,5 +1,6 @@
 import { clockToleranceMs } from '../decide.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
+import { ownerFactTypes } from '../fact-types.js'
 import { isAnomalousOperation, isRequest } from '../operations.js'
 import type { RoomState } from '../room-state.js'
 import { createNextTimelineEntry, summarizeFact } from '../timeline.js'
@@ -75,15 +76,13 @@ const hasActedBefore = (
       metadata.occurredAt <= occurredAt,
   )
 
-const typesWithoutOwner = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
-
 /**
  * True if an event leaves the owner trail unchanged or only appends to it. An owner change in the same millisecond as the previous
  * event does not qualify, because the two may be reordered.
  */
 const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {
   if (fact.type !== 'OwnerChanged') {
-    return typesWithoutOwner.has(fact.type)
+    return !ownerFactTypes.has(fact.type)
   }
   const { from, to } = fact.data
   return from === owner && to !== owner && fact.metadata.source === 'callback' && fact.metadata.occurredAt > occurredAt

@@ -1,4 +1,5 @@
-import { isFact, type Actor, type RoomEvent } from '../events.js'
+import type { Actor, RoomEvent } from '../events.js'
+import { isFact } from '../fact-types.js'
 import { isRequest } from '../operations.js'
 import type { RoomActors } from '../room-state.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'

@@ -5,6 +5,7 @@
  */
 import { findUncertainPeriods, getOwnerPeriodsInLife, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
+import { ownerFactTypes } from '../fact-types.js'
 import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
 import {
   buildTrailItems,
@@ -140,15 +141,13 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
   }
 }
 
-const typesWithoutOwner: ReadonlySet<string> = new Set(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
-
 /** A fact that names no owner matters only at the edge of a broadcast, where it can be the bound of an unreported start or end. */
 const findOwnerRevisions = (placed: readonly TimelineFact[]): readonly number[] =>
   placed
     .filter(({ fact, beginsLife, afterDestroy }, index) => {
       const nextType = placed[index + 1]?.fact.type
-      const mayPrecedeEnd = nextType !== undefined && nextType !== 'OwnerChanged' && !typesWithoutOwner.has(nextType)
-      return !typesWithoutOwner.has(fact.type) || beginsLife || afterDestroy || mayPrecedeEnd
+      const mayPrecedeEnd = nextType !== undefined && nextType !== 'OwnerChanged' && ownerFactTypes.has(nextType)
+      return ownerFactTypes.has(fact.type) || beginsLife || afterDestroy || mayPrecedeEnd
     })
     .map(({ fact }) => fact.revision)
     .toSorted((a, b) => a - b)

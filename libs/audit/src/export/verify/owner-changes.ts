@@ -8,6 +8,7 @@ import {
   roomStreamPrefix,
   sortAndDeduplicate,
   toInMemoryFact,
+  ownerFactTypes,
   type OwnerTrailItem,
   type RecordedFact,
   type Request,
@@ -17,8 +18,6 @@ import type { ExportFilter } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { StatedOwnerChange } from '../statement.js'
 import type { VerifierMessage } from './messages.js'
-
-const ownerFactTypes = ['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed']
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 const defaultMaxEvents = 100_000
@@ -47,7 +46,7 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
     /** The content has not been verified yet, so it may have any shape. */
     add: (content: ExportRow['content']): void => {
       const { stream, type } = content
-      const isRelevant = stream.startsWith(roomStreamPrefix) && (ownerFactTypes.includes(type) || type === 'OwnerChangeRequested')
+      const isRelevant = stream.startsWith(roomStreamPrefix) && (ownerFactTypes.has(type) || type === 'OwnerChangeRequested')
       const roomId = parseRoomStreamName(stream)
       if (!isRelevant || eventCount > maxEvents || findRoomEventDefect(roomId, content) !== undefined) {
         return
@@ -83,8 +82,8 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 }
 
 /** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
-const hasConsecutiveFacts = ({ account, subject, types = ownerFactTypes }: ExportFilter): boolean =>
-  account === undefined && subject === undefined && ownerFactTypes.every((type) => types.includes(type))
+const hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }: ExportFilter): boolean =>
+  account === undefined && subject === undefined && [...ownerFactTypes].every((type) => types.includes(type))
 
 const hasWholeTrails = (filter: ExportFilter): boolean => hasConsecutiveFacts(filter) && filter.from === undefined
 
