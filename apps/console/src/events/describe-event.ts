@@ -1,3 +1,4 @@
+import type { OnAirReport, RoomEvent } from '#room'
 import type { Schemas } from '../api/client.js'
 import { getFieldLabel } from '../components/inline.js'
 import { markName } from '../components/sentence.js'
@@ -31,6 +32,9 @@ export interface DescribedEvent {
   readonly operationId?: string | undefined
   readonly source?: 'callback' | 'command' | 'reconciliation' | undefined
 }
+
+/** Each of these types must have a sentence of its own. Any other type gets a generic sentence. */
+type SummarizedType = RoomEvent['type'] | OnAirReport['type'] | 'LegalHoldPlaced' | 'LegalHoldReleased'
 
 const actorKinds = { app_user: 'account', api_key: 'apiClient', system: 'system', unknown: undefined } as const
 
@@ -72,7 +76,8 @@ export const useEventDescriptions = () => {
   }
 
   const buildSummary = (event: DescribedEvent): string => {
-    const { type, data, actor, source } = event
+    const { data, actor, source } = event
+    const type = event.type as SummarizedType
     // The vendor attributes every command to this service's admin account. That name is not informative, so show a generic label.
     const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.unnamedClient : describeActor(actor)
     const who = data.requestedBy ? describeRequester(data.requestedBy) : reportedActor
@@ -114,7 +119,7 @@ export const useEventDescriptions = () => {
       case 'LegalHoldReleased':
         return texts[type]
       default:
-        return texts.other(type)
+        return texts.other(type satisfies never)
     }
   }
 

@@ -1,3 +1,4 @@
+import type { Fact, Request } from '#room'
 import { auditListTexts } from './audit-lists.js'
 import { formatNumber, pluralize } from './format.js'
 
@@ -211,7 +212,7 @@ export const auditTexts = {
       RoomUpdateRequested: ['asked to update the room', '请求更新房间'],
       OwnerChangeRequested: ['asked to change the owner', '请求变更房主'],
       RoomDestructionRequested: ['asked to destroy the room', '请求解散房间'],
-    } as Readonly<Record<string, readonly string[]>>,
+    } satisfies Record<(Fact | Request)['type'], string[]> as Readonly<Record<string, readonly string[]>>,
   },
   anomalies: {
     'owner-change-unreported': {

@@ -1,3 +1,4 @@
+import type { RoomInfo, Statistics } from '#room'
 import { chineseUnits, englishUnits, formatDuration, formatNumber, pluralize } from './format.js'
 
 export const commonTexts = {
@@ -111,7 +112,7 @@ export const commonTexts = {
     totalGiftCoins: ['Gift coins', '礼物金币'],
     totalUniqueGiftSenders: ['Gift senders', '送礼人数'],
     totalLikesReceived: ['Likes', '点赞数'],
-  },
+  } satisfies Record<keyof RoomInfo | keyof Statistics, string[]> & Record<string, string[]>,
   /** The relative time for anything less than a minute ago. */
   justNow: ['just now', '刚刚'],
   timeInput: {

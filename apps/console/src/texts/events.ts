@@ -1,3 +1,5 @@
+import type { RoomEvent } from '#room'
+
 export const eventsPageTexts = {
   eventTypes: {
     RoomCreated: ['Room created', '房间已创建'],
@@ -16,7 +18,7 @@ export const eventsPageTexts = {
     RequestRejected: ['Request rejected', '请求被拒绝'],
     RequestUnresolved: ['Outcome unknown', '结果未知'],
     SubjectErased: ['Account erased', '账号已抹除'],
-  },
+  } satisfies Record<RoomEvent['type'], string[]>,
   event: {
     occurred: ['Occurred', '发生时间'],
     recorded: ['Recorded', '记录时间'],
