@@ -3,14 +3,11 @@ import { toOnAirStreamName, toRoomStreamName, type CallbackEvidence } from '#roo
 import type { Candidate } from '../admission/candidate.js'
 import type { EnvelopeContext } from '../envelope.js'
 import { getOnAirEventId, listAccountEventIds } from '../on-air/hidden-duplicates.js'
-import type { ValidOnAirCallback } from '../on-air/on-air-streams.js'
+import type { OnAirWrite } from '../on-air/on-air-recorder.js'
 import { getRawCallbackStreamName, toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'
 
 /** The part of a callback that goes into one stream. */
-export type CallbackWrite =
-  | Extract<ParsedCallback, { kind: 'fact' }>
-  | { readonly kind: 'on-air'; readonly onAir: ValidOnAirCallback }
-  | PassthroughCallback
+export type CallbackWrite = Extract<ParsedCallback, { kind: 'fact' }> | OnAirWrite | PassthroughCallback
 
 export const getStreamName = (write: CallbackWrite): string => {
   switch (write.kind) {

@@ -1,23 +1,19 @@
 import { forEachConcurrent } from '#async'
-import { memberStateCallbackType, type CallbackReader, type ParsedCallback } from '#live-engine'
-import { listSeatHolders, OnAirStreamStore, type OnAirIndex, type ValidOnAirCallback } from '../on-air/on-air-streams.js'
-import { listOwners, type ParticipantIndex } from '../on-air/participants.js'
-import { PresenceFilter, type PresenceFilterDeps } from '../on-air/presence-filter.js'
-import type { CallbackWrite } from './callback-write.js'
+import type { CallbackReader, ParsedCallback } from '#live-engine'
+import { OnAirRecorder, type OnAirRecorderDeps } from '../on-air/on-air-recorder.js'
+import { OnAirStreamStore, type OnAirIndex } from '../on-air/on-air-streams.js'
+import type { ParticipantIndex } from '../on-air/participants.js'
 import { CallbackWriter, type CallbackWriterDeps } from './callback-writer.js'
 import { getCallbackStream, parseCallback, toCallbackWrite, type IncomingCallback } from './parse-callback.js'
-import { isPassthroughCallback } from './raw-callback.js'
 import type { CallbackReceipt } from './receipt.js'
 
 export interface CallbackReceiverDeps
-  extends Omit<CallbackWriterDeps, 'streams' | 'scheduleReconcile'>, Pick<PresenceFilterDeps, 'getProcessedUntil'> {
+  extends
+    Omit<CallbackWriterDeps, 'streams' | 'scheduleReconcile'>,
+    Pick<OnAirRecorderDeps, 'getProcessedUntil' | 'recordOnAir' | 'onPresenceError'> {
   /** If it is omitted, as in a local import, participants and older on-air events are read from the store. */
   readonly roomIndex?: ParticipantIndex & OnAirIndex
   readonly read: CallbackReader
-  /** Must be the same as the reader's option. Default: false. */
-  readonly recordOnAir?: boolean
-  /** Called when background work on presence reports fails. */
-  readonly onPresenceError?: (error: unknown) => void
 }
 
 /** How long after a rewrite the busy rooms may still have to be loaded again. */
@@ -31,12 +27,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const streams = new OnAirStreamStore(deps.store, deps.ledger, deps, deps.roomIndex)
   let uncertainRoomListener: ((roomId: string) => void) | undefined
   const writer = new CallbackWriter({ ...deps, streams, scheduleReconcile: (roomId) => uncertainRoomListener?.(roomId) })
-  const presence = new PresenceFilter({
-    ...deps,
-    streams,
-    record: (reports) => writer.write(reports.map(toOnAirWrite)),
-    onError: (error) => deps.onPresenceError?.(error),
-  })
+  const onAir = new OnAirRecorder({ ...deps, streams }, writer)
   let reloadsEndAt = -Infinity
   deps.store.invalidation.subscribe(() => (reloadsEndAt = performance.now() + reloadPeriodMs))
   const parse = (incoming: IncomingCallback): ParsedCallback => parseCallback(deps.read, incoming, deps.now())
@@ -45,20 +36,19 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
    * Records callbacks that have the same `getCallbackStream`, in order. Returns a receipt for each.
    * @param isBulk True for an import or a backlog.
    */
-  const record = (callbacks: readonly ParsedCallback[], isBulk = false): Promise<readonly CallbackReceipt[]> => {
+  const record = async (callbacks: readonly ParsedCallback[], isBulk = false): Promise<readonly CallbackReceipt[]> => {
     const writes = callbacks.map(toCallbackWrite).filter((write) => write !== undefined)
     switch (writes[0]?.kind) {
-      case 'fact':
-        return recordFacts(
-          writes.filter((write) => write.kind === 'fact'),
-          isBulk,
-        )
-      case 'on-air':
-        return recordOnAir(
-          callbacks,
-          writes.filter((write) => write.kind === 'on-air').map(({ onAir }) => onAir),
-          isBulk,
-        )
+      case 'fact': {
+        const receipts = await writer.write(writes)
+        const facts = writes.filter((write) => write.kind === 'fact').map(({ fact }) => fact.fact)
+        await onAir.addOwners(facts, receipts, isBulk)
+        return receipts
+      }
+      case 'on-air': {
+        const onAirWrites = writes.filter((write) => write.kind === 'on-air')
+        return onAir.record(callbacks, onAirWrites, isBulk)
+      }
       case 'kept':
       case 'unrecognised':
         return writer.write(writes)
@@ -67,70 +57,14 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     }
   }
 
-  const recordFacts = async (
-    writes: readonly Extract<CallbackWrite, { kind: 'fact' }>[],
-    isBulk: boolean,
-  ): Promise<readonly CallbackReceipt[]> => {
-    const receipts = await writer.write(writes)
-    // A backlog can have on-air callbacks from a process with other settings.
-    if (deps.recordOnAir || isBulk) {
-      const facts = writes.filter((_, index) => isInStream(receipts[index]!)).map(({ fact }) => fact.fact)
-      await presence.addParticipants(writes[0]!.fact.fact.data.roomId, [...new Set(listOwners(facts))])
-    }
-    return receipts
-  }
-
-  const recordOnAir = async (
-    callbacks: readonly ParsedCallback[],
-    allReports: readonly ValidOnAirCallback[],
-    isBulk: boolean,
-  ): Promise<readonly CallbackReceipt[]> => {
-    const { roomId } = allReports[0]!.data
-    // 1. Store the bodies that `LIVE_CALLBACK_KEEP` asks for.
-    for (const keptCallbacks of Map.groupBy(callbacks.filter(isPassthroughCallback), ({ command }) => command).values()) {
-      await writer.write(keptCallbacks)
-    }
-
-    // 2. Record the seats, and the presence of participants.
-    const reports = await presence.removeViewers(roomId, allReports, isBulk)
-    const writeReceipts = (await writer.write(reports.filter(hasContent).map(toOnAirWrite))).values()
-    const receipts = reports.map((report): CallbackReceipt => (hasContent(report) ? writeReceipts.next().value! : { kind: 'ignored' }))
-
-    // 3. Record the buffered presence of the new seat holders.
-    const seatHolders = reports.flatMap((report, index) =>
-      report.type === 'SeatsChanged' && !receipts[index]!.cause ? listSeatHolders(report) : [],
-    )
-    await presence.addParticipants(roomId, [...new Set(seatHolders)])
-
-    // 4. An erased or expired participant looks like a viewer, but an import reports why the line added nothing.
-    const fullWrites = allReports.map(toOnAirWrite)
-    const excluded = isBulk ? await writer.findExcluded(fullWrites.filter((_, index) => receipts[index]!.kind !== 'recorded')) : undefined
-
-    return receipts.map((writeReceipt, index) => {
-      const receipt = excluded?.get(fullWrites[index]!) ?? writeReceipt
-      if (reports[index]!.type === 'SeatsChanged') {
-        return receipt
-      }
-      const isKept = callbacks[index]!.kind === 'kept'
-      return receipt.kind === 'ignored' ? { ...receipt, kind: isKept ? 'kept' : 'ignored' } : { ...receipt, isBodyOmitted: !isKept }
-    })
-  }
-
-  /** Handles a callback that has no stream of its own. Only an invalid member callback leaves a record. */
-  const recordOther = async (callback: ParsedCallback): Promise<CallbackReceipt> => {
-    if (callback.kind !== 'ignored' || callback.onAir?.type !== 'InvalidPresence') {
-      return callback.kind === 'refused' ? callback : { kind: 'ignored' }
-    }
-    const { why, callback: evidence } = callback.onAir
-    return presence.mayNameViewer(callback.onAir)
-      ? writer.quarantineWithoutBody(why, evidence.receivedFrom)
-      : writer.quarantine({ kind: 'unrecognised', command: memberStateCallbackType, why, callback: evidence }, why)
-  }
+  /** Handles a callback that has no stream of its own. */
+  const recordOther = async (callback: ParsedCallback): Promise<CallbackReceipt> =>
+    callback.kind === 'refused' ? callback : (onAir.quarantineIfInvalid(callback) ?? { kind: 'ignored' })
 
   return {
     parse,
     record,
-    presence,
+    presence: onAir.presence,
     onAirStreams: streams,
 
     /**
@@ -172,10 +106,3 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   }
 }
 export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
-
-const toOnAirWrite = (onAir: ValidOnAirCallback): CallbackWrite => ({ kind: 'on-air', onAir })
-
-const hasContent = (report: ValidOnAirCallback): boolean =>
-  (report.type === 'SeatsChanged' ? report.data.seats : report.data.accounts).length > 0
-
-const isInStream = ({ kind, cause }: CallbackReceipt): boolean => kind === 'recorded' || (kind === 'duplicate' && !cause)
