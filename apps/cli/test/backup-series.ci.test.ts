@@ -34,6 +34,27 @@ it('keeps the newest backups of a series, removes an interrupted one, and leaves
   expect(await restore({ name: newest[1] })).toContain('Restored')
 })
 
+it('names each dated backup that it does not prune, and prunes in the right order once the added files are gone', async () => {
+  const { backups, run, backUpAndKeep, listBackups } = await start()
+  const damaged = await backUpAndKeep(2)
+  fs.writeFileSync(join(backups, damaged, 'series.json'), 'null')
+  const withChecksums = []
+  while (withChecksums.length < 3) {
+    withChecksums.push(await backUpAndKeep(2))
+    fs.writeFileSync(join(backups, withChecksums.at(-1), 'SHA256SUMS'), '')
+  }
+
+  const { stdout } = await run(['backup', backups, '--keep', '2'])
+
+  expect(stdout).toMatch(new RegExp(`${damaged}.*series.json`))
+  for (const name of withChecksums) {
+    expect(stdout).toMatch(new RegExp(`${name}.*SHA256SUMS`))
+    fs.rmSync(join(backups, name, 'SHA256SUMS'))
+  }
+  const newest = [...listBackups().slice(-2), await backUpAndKeep(3)]
+  expect(listBackups()).toEqual([damaged, ...newest])
+})
+
 it('deletes nothing if the count is invalid or the new backup fails', async () => {
   const { backups, run, backUpAndKeep, listBackups } = await start()
   const existing = [await backUpAndKeep(2), await backUpAndKeep(2)]

@@ -47,29 +47,49 @@ export const removeInterruptedDatedBackups = (parent: string): void => {
   }
 }
 
-const readMarker = (directory: string): SeriesMarker | undefined => {
+interface DatedBackup {
+  readonly directory: string
+  /** 0 for a backup outside the series. */
+  readonly sequence: number
+  /** Why pruning leaves the backup alone. */
+  readonly exemption?: string
+}
+
+const inspectBackup = (directory: string, ledgerId: string): DatedBackup => {
   try {
     const marker = JSON.parse(readFileSync(join(directory, markerFileName), 'utf8')) as SeriesMarker
-    const isUntouched = marker.name === basename(directory) && readdirSync(directory).every((name) => ownFileName.test(name))
-    return isUntouched ? marker : undefined
+    if (marker.name !== basename(directory)) {
+      return { directory, sequence: 0, exemption: 'it was renamed or copied' }
+    }
+    if (marker.ledgerId !== ledgerId) {
+      return { directory, sequence: 0, exemption: 'it belongs to another ledger' }
+    }
+    const backup = { directory, sequence: marker.sequence }
+    const addedFile = readdirSync(directory).find((name) => !ownFileName.test(name))
+    return addedFile === undefined ? backup : { ...backup, exemption: `${JSON.stringify(addedFile)} was added to it` }
   } catch {
-    return undefined
+    return { directory, sequence: 0, exemption: `its ${markerFileName} is missing or unreadable` }
   }
 }
 
 /**
- * Adds a verified backup to the series in its parent directory.
- * @returns the directories of the older backups, newest first
+ * Adds a verified backup to the series in its parent directory, and names the dated backups that pruning leaves alone.
+ * @returns the directories of the other older backups, newest first
  */
-export const addToSeries = (directory: string, ledgerId: string): readonly string[] => {
-  const parent = dirname(directory)
-  const older = listDatedDirectories(parent)
-    .flatMap((other) => readMarker(other) ?? [])
-    .filter((marker) => marker.ledgerId === ledgerId)
-    .toSorted((a, b) => b.sequence - a.sequence)
-  const marker: SeriesMarker = { name: basename(directory), ledgerId, sequence: (older[0]?.sequence ?? 0) + 1 }
-  writeFileSync(join(directory, markerFileName), JSON.stringify(marker), { mode: 0o600, flush: true })
-  return older.map(({ name }) => join(parent, name))
+export const addToSeries = (newDirectory: string, ledgerId: string): readonly string[] => {
+  const older = listDatedDirectories(dirname(newDirectory))
+    .filter((directory) => directory !== newDirectory)
+    .map((directory) => inspectBackup(directory, ledgerId))
+    // Version 0.4.0 reused the sequence number of a backup with an added file.
+    .toSorted((a, b) => b.sequence - a.sequence || b.directory.localeCompare(a.directory))
+  const marker: SeriesMarker = { name: basename(newDirectory), ledgerId, sequence: (older[0]?.sequence ?? 0) + 1 }
+  writeFileSync(join(newDirectory, markerFileName), JSON.stringify(marker), { mode: 0o600, flush: true })
+  for (const { directory, exemption } of older) {
+    if (exemption !== undefined) {
+      print(`Warning: --keep will not delete ${directory}, because ${exemption}. Erased data stays there until you delete it.\n`)
+    }
+  }
+  return older.filter(({ exemption }) => exemption === undefined).map(({ directory }) => directory)
 }
 
 /** @throws UserError */
