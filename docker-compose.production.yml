@@ -23,21 +23,31 @@ services:
     env_file: [{ path: .env, required: false }]
     environment:
       # Required, because without it the service would start a sandbox.
-      LIVE_BASE_URL: ${LIVE_BASE_URL:?must be set in .env}
-      HOST: 0.0.0.0
-      PORT: '3000'
-      DATA_DIR: /data
-      API_KEYS_FILE: /run/secrets/api-keys.json
-      # CONTAINER_SINK and CONTAINER_SINK_VOLUME are for .env files that were written for 0.3.0.
-      AUDIT_CHECKPOINT_SINK: ${CONTAINER_SINK:-${AUDIT_CHECKPOINT_SINK:-${CHECKPOINT_DIR:-/checkpoints}}}
+      - LIVE_BASE_URL=${LIVE_BASE_URL:?must be set in .env}
+      - HOST=0.0.0.0
+      - PORT=3000
+      - DATA_DIR=/data
+      - API_KEYS_FILE=/run/secrets/api-keys.json
       # The port is reachable only from this host, so a request from a private IP address comes from the proxy.
-      TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
+      - TRUSTED_PROXIES=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
+      - AUDIT_CHECKPOINT_SINK=${CONTAINER_SINK:-${AUDIT_CHECKPOINT_SINK:-${CHECKPOINT_DIR:-/checkpoints}}}
+      # Replaces the line above in case 4 below. In the other cases, it defines a variable that nothing reads.
+      - "${CHECKPOINT_DIR:+_}${CONTAINER_SINK_VOLUME:+_}${AUDIT_S3_ACCESS_KEY_ID:+_}${CONTAINER_SINK:+_}\
+        ${AUDIT_CHECKPOINT_SINK:+AUDIT}_CHECKPOINT_SINK=/checkpoints"
     secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
     ports: ['127.0.0.1:${SERVICE_PORT:-3000}:3000']
     volumes:
       - data:/data
-      # If the sink is a directory of the host, set CHECKPOINT_DIR to its absolute path. It has the same path in the container.
-      - ${CHECKPOINT_DIR:-${CONTAINER_SINK_VOLUME:-checkpoints}}:${CHECKPOINT_DIR:-/checkpoints}
+      # Compose cannot tell a directory from a URL, so the first of these variables that is set selects the mount:
+      #   1. CHECKPOINT_DIR          An absolute path on the host. The directory has the same path in the container.
+      #   2. CONTAINER_SINK_VOLUME   A volume for /checkpoints. An https:// sink needs the value `checkpoints`.
+      #   3. AUDIT_S3_ACCESS_KEY_ID  The sink is a bucket.
+      #   4. AUDIT_CHECKPOINT_SINK   A directory for /checkpoints.
+      # Compose ignores unknown options after the second colon. A URL in case 4 adds a third colon, so Compose stops and prints the advice.
+      - "${CHECKPOINT_DIR:-}${CHECKPOINT_DIR:+:}${CHECKPOINT_DIR:-\
+        ${CONTAINER_SINK_VOLUME:-}${CONTAINER_SINK_VOLUME:+:/checkpoints:}${CONTAINER_SINK_VOLUME:-\
+        ${AUDIT_S3_ACCESS_KEY_ID:+checkpoints:/checkpoints:}${AUDIT_S3_ACCESS_KEY_ID:-\
+        ${AUDIT_CHECKPOINT_SINK:-checkpoints}:/checkpoints: for a URL as the sink add the line CONTAINER_SINK_VOLUME=checkpoints to .env}}}"
     healthcheck:
       test:
         [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]

@@ -38,7 +38,7 @@ describe('the production Compose file', () => {
   })
 
   it.each(['https://user:password@sink.example.org/ledger', 's3://bucket/ledger'])('passes the sink %s to the service', (url) => {
-    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url }
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url, CONTAINER_SINK_VOLUME: 'checkpoints' }
     const { environment, mounts } = resolveCompose([], file, env).services['service']!
 
     expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(url)

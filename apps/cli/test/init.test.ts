@@ -90,6 +90,13 @@ it("lets Compose's container read the API keys and mount the sink", async () => 
   expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
 })
 
+it('tells Compose that a URL is not a directory', async () => {
+  await runInit(...flags, '--compose', '--sink', 'https://sink.test/ledger')
+
+  expect(readVariables()).toMatchObject({ AUDIT_CHECKPOINT_SINK: 'https://sink.test/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' })
+  expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
+})
+
 it('lists init first in --help, and every command in a group', () => {
   const help = createProgram().helpInformation()
 

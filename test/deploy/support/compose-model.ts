@@ -46,7 +46,7 @@ interface RawService {
   image?: string
   build?: unknown
   pull_policy?: string
-  environment?: Record<string, unknown>
+  environment?: Record<string, unknown> | string[]
   user?: string
   read_only?: boolean
   tmpfs?: string[]
@@ -86,7 +86,7 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
     image: raw.image ?? '',
     built: raw.build !== undefined || raw.pull_policy === 'never',
     buildsImage: raw.build !== undefined,
-    environment: Object.fromEntries(Object.entries(raw.environment ?? {}).map(([name, value]) => [name, String(value)])),
+    environment: toEnvironment(raw.environment),
     user: raw.user,
     readOnly: raw.read_only ?? false,
     tmpfs: raw.tmpfs ?? [],
@@ -106,6 +106,11 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
     services: Object.fromEntries(Object.entries(services).map(([name, raw]) => [name, toService(raw)])),
     volumes: Object.keys(volumes).toSorted(),
   }
+}
+
+const toEnvironment = (variables: RawService['environment'] = {}): Record<string, string> => {
+  const entries = Array.isArray(variables) ? variables.map((line) => line.split(/=(.*)/)) : Object.entries(variables)
+  return Object.fromEntries(entries.map(([name, value]) => [name, String(value)]))
 }
 
 const toMount = (volume: NonNullable<RawService['volumes']>[number]): Mount => {

@@ -67,11 +67,15 @@ export const resolveWithoutDocker = (
 
 const readComposeFile = (file: string, variables: ComposeVariables): RawCompose => {
   const text = readFileSync(join(root, file), 'utf8')
-  const substitute = (source: string): string =>
-    source.replace(/\$\{(\w+):[-?]([^{}]*)\}/g, (_, name: string, fallback: string) => variables[name] ?? fallback)
-  // A default can be another variable, and each pass resolves one level.
-  const substitutedText = substitute(substitute(substitute(text)))
-  const { include = [], ...raw } = parse(substitutedText, { merge: true }) as RawCompose & { include?: string[] }
+  const substitute = (source: string): string => {
+    // Variables can be nested, and each pass resolves the innermost level.
+    const result = source.replace(/\$\{(\w+):([-?+])([^{}]*)\}/g, (_, name: string, operator: string, operand: string) => {
+      const value = variables[name] ?? ''
+      return operator === '+' ? value && operand : value || operand
+    })
+    return result === source ? result : substitute(result)
+  }
+  const { include = [], ...raw } = parse(substitute(text), { merge: true }) as RawCompose & { include?: string[] }
   const directory = join(root, dirname(file))
   const mainFile = { ...raw, configs: mapFiles(raw.configs, (path) => resolvePath(directory, path)) }
   return include

@@ -91,8 +91,11 @@ const buildVariables = (answers: Environment, { compose }: InitOptions): Environ
     return { ...variables, AUDIT_SIGNING_KEY_FILE: signingKeyFile }
   }
   const { checkpointSink } = readSettings(answers).settings.audit
-  if (checkpointSink === undefined || checkpointSink.includes('://')) {
+  if (checkpointSink === undefined) {
     return variables
+  }
+  if (checkpointSink.includes('://')) {
+    return { ...variables, CONTAINER_SINK_VOLUME: 'checkpoints' }
   }
   return { ...variables, AUDIT_CHECKPOINT_SINK: resolve(checkpointSink), CHECKPOINT_DIR: resolve(checkpointSink) }
 }
