@@ -79,5 +79,6 @@ export {
   erasuresStream,
   merkleTreeStreams,
   retentionPausesStream,
+  sessionGrantStreamPrefix,
   signOutStreamPrefix,
 } from './streams.js'

@@ -64,3 +64,5 @@ export const bookkeepingStreams = [
 
 /** Followed by the ID of a console session that was ended by signing out. */
 export const signOutStreamPrefix = 'signOut-'
+/** Followed by the ID of a console session. Instances on EventStoreDB use the stream to renew the session only once. */
+export const sessionGrantStreamPrefix = 'sessionGrant-'

@@ -3,13 +3,14 @@
 // For configuration, start with `settings/load-settings.ts`.
 export { CurrentRequester, AllowKeyInQuery, Public, RequireAnyScope, RequireScopes, type AuthenticatedRequest } from './auth/decorators.js'
 export { createSessionManager, type Session, type SessionManager, type SignOutRegistry } from './auth/sessions.js'
+export { SessionRenewer, type SharedGrants } from './auth/session-renewer.js'
 export { createCredentialResolver, type CredentialResolver } from './auth/credential-resolver.js'
 export { createFailedAuthLimiter, type FailedAuthLimiter } from './auth/failed-auth-limiter.js'
 export { hasScope, type RouteAccess, type Requester, type Scope } from './auth/credential.js'
 export { createAuthenticator, guardRoutes, type Authenticator, type GuardRoutesOptions } from './auth/guard-routes.js'
 export { RouteFlags } from './auth/route-options.js'
 export type { OidcVerifier } from './auth/oidc.js'
-export type { AuthorizationCodeFlow, AuthorizationCodeFlowSecrets } from './auth/code-flow.js'
+export type { AuthorizationCodeFlow, AuthorizationCodeFlowSecrets, SignInResult } from './auth/code-flow.js'
 export { createSealedCookie, type SealedCookie } from './auth/sealed-cookie.js'
 /** OIDC is loaded on demand, because few deployments use it and its dependencies are slow to load. */
 export const loadOidc = () => import('./auth/oidc.js')

@@ -8,6 +8,7 @@ import {
   loadOidc,
   LOGGER,
   createThrottledReporter,
+  SessionRenewer,
   type ApiKeys,
   type AuthorizationCodeFlow,
   type AuthorizationCodeFlowSecrets,
@@ -17,14 +18,16 @@ import {
   type SessionManager,
   type Settings,
 } from '#platform'
-import type { EventStore } from '#store'
+import { isSharedStore, type EventStore } from '#store'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { API_KEYS, EVENT_STORE, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
+import { createSharedGrants } from './shared-grants.js'
 import { createSignOutRegistry } from './sign-out-registry.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
   readonly flow: AuthorizationCodeFlow
+  readonly renewer: SessionRenewer
   /** Stores the sign-in state while the user is at the identity provider. `to` is the path to open after signing in. */
   readonly pendingCookie: SealedCookie<AuthorizationCodeFlowSecrets & { readonly to: string }>
 }
@@ -38,7 +41,7 @@ export const buildCredentialResolver = async (
   rootLogger: Logger,
 ): Promise<CredentialResolver> => {
   const logger = rootLogger.child({ context: 'auth' })
-  const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience)
+  const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience, oidc.permissionsClaim)
   const failedAuthLimiter = createFailedAuthLimiter({
     onTooMany: (client) => logger.warn({ client }, 'Too many invalid credentials from one client'),
   })
@@ -56,20 +59,46 @@ export const authProviders: Provider[] = [
   },
   {
     provide: SESSION_MANAGER,
-    inject: [SETTINGS, API_KEYS, SIGNING_KEY, EVENT_STORE],
-    useFactory: ({ oidc, publicUrl }: Settings, apiKeys: ApiKeys | undefined, signingKey: SigningKey, store: EventStore): SessionManager =>
-      createSessionManager({ secret: cookieSecret(signingKey), apiKeys, signOuts: createSignOutRegistry(store), oidc, publicUrl }),
+    inject: [SETTINGS, API_KEYS, SIGNING_KEY, EVENT_STORE, OIDC_SIGN_IN],
+    useFactory: (
+      { oidc, publicUrl }: Settings,
+      apiKeys: ApiKeys | undefined,
+      signingKey: SigningKey,
+      store: EventStore,
+      signIn: OidcSignIn | undefined,
+    ): SessionManager =>
+      createSessionManager({
+        secret: cookieSecret(signingKey),
+        apiKeys,
+        signOuts: createSignOutRegistry(store),
+        renewer: signIn?.renewer,
+        oidc,
+        publicUrl,
+      }),
   },
   {
     provide: OIDC_SIGN_IN,
-    inject: [SETTINGS, SIGNING_KEY],
-    useFactory: async ({ oidc, oidcClient, publicUrl }: Settings, signingKey: SigningKey): Promise<OidcSignIn | undefined> => {
+    inject: [SETTINGS, SIGNING_KEY, EVENT_STORE, LOGGER],
+    useFactory: async (
+      { oidc, oidcClient, publicUrl }: Settings,
+      signingKey: SigningKey,
+      store: EventStore,
+      logger: Logger,
+    ): Promise<OidcSignIn | undefined> => {
       if (!oidc || !oidcClient) {
         return undefined
       }
       const { createAuthorizationCodeFlow } = await loadAuthorizationCodeFlow()
+      const flow = createAuthorizationCodeFlow({ ...oidc, client: oidcClient })
       return {
-        flow: createAuthorizationCodeFlow({ ...oidc, client: oidcClient }),
+        flow,
+        renewer: new SessionRenewer({
+          refresh: flow.refresh,
+          verify: (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience, oidc.permissionsClaim).verify,
+          sharedGrants: isSharedStore(store) ? createSharedGrants(store) : undefined,
+          // The error's cause can contain tokens, so only its message is logged.
+          onError: ({ message }) => logger.warn({ context: 'oidc' }, `Could not renew a session: ${message}`),
+        }),
         // Use SameSite=Lax, because the browser must send this cookie when the identity provider redirects back.
         pendingCookie: createSealedCookie({ name: 'room-ledger-sign-in', sameSite: 'Lax', secret: cookieSecret(signingKey), publicUrl }),
       }

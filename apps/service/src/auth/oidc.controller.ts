@@ -10,6 +10,7 @@ import {
   type CredentialResolver,
   type Logger,
   type SessionManager,
+  type SignInResult,
 } from '#platform'
 import { html } from '../common/html.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
@@ -63,9 +64,13 @@ export class OidcController {
           'The sign-in expired, or it was started in a different browser or at a different URL of this service. Try again.',
         )
       }
-      const token = await this.exchangeCodeForToken(query, pending, request.ip)
-      const credential = await this.identify({ client: request.ip, authorization: `Bearer ${token}` })
-      this.sessions.begin(request, reply, credential)
+      const { accessToken, refreshToken, name } = await this.exchangeCode(query, pending, request.ip)
+      const credential = { ...(await this.identify({ client: request.ip, authorization: `Bearer ${accessToken}` })), name }
+      if (refreshToken === undefined) {
+        this.sessions.begin(request, reply, credential)
+      } else {
+        await this.sessions.beginRenewable(request, reply, credential, refreshToken)
+      }
       await sendResultPage(reply, 200, 'You are signed in.', `${this.publicUrl.value}${pending.to}`)
     } catch (error) {
       if (!(error instanceof Problem)) {
@@ -75,22 +80,17 @@ export class OidcController {
     }
   }
 
-  private async exchangeCodeForToken(
+  private exchangeCode(
     query: Readonly<Record<string, string>>,
     secrets: AuthorizationCodeFlowSecrets,
     clientIp: string,
-  ): Promise<string> {
+  ): Promise<SignInResult> {
     const callbackUrl = new URL(`${this.redirectUri}?${new URLSearchParams(query)}`)
     const { flow } = this.requireOidc()
-    const token = await flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {
+    return flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {
       this.logFailure(error.message, clientIp)
       throw unauthorized(`Reason: ${error.error ?? error.message}.`)
     })
-    const isJwt = token.split('.').length === 3
-    if (!isJwt) {
-      throw unauthorized('The identity provider returned an access token that is not a JWT. Check that OIDC_AUDIENCE is registered there.')
-    }
-    return token
   }
 
   private requireOidc(): OidcSignIn {

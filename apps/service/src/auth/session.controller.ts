@@ -1,7 +1,7 @@
 import { Body, Controller, Delete, Get, HttpCode, Inject, Post, Req, Res } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { invalidFieldProblem, Public, type CredentialResolver, type Session, type SessionManager, type Settings } from '#platform'
+import { invalidFieldProblem, Problem, Public, type CredentialResolver, type Session, type SessionManager, type Settings } from '#platform'
 import { version } from '../common/package-files.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
@@ -19,9 +19,10 @@ interface SessionState {
   readonly service: { version: string; sdkAppId: number; store: Settings['eventStore']['kind']; publicUrl: string } | null
 }
 
-const presentUser = ({ kind, id, scopes, mayActFor, expiresAt }: Session) => ({
+const presentUser = ({ kind, id, name, scopes, mayActFor, expiresAt }: Session) => ({
   kind,
   id,
+  ...(name !== undefined && { name }),
   scopes: scopes as readonly string[],
   mayActFor,
   expiresAt: new Date(expiresAt).toISOString(),
@@ -41,8 +42,12 @@ export class SessionController {
 
   @Get()
   @ApiOperation({ summary: 'Get the current console session' })
-  async getSession(@Req() request: FastifyRequest): Promise<SessionState> {
-    return this.presentSession(await this.sessions.find(request))
+  async getSession(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<SessionState> {
+    // While the issuer is unavailable, the console must still offer to sign in with an API key.
+    const session = await this.sessions
+      .find(request, reply)
+      .catch((error: unknown) => (error instanceof Problem ? undefined : Promise.reject(error)))
+    return this.presentSession(session)
   }
 
   @Post()

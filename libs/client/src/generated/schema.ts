@@ -2686,13 +2686,14 @@ export interface components {
       /** @description Whether users can sign in through an OIDC issuer. */
       oidc: boolean
       user: {
-        /** @enum {string} */
-        kind: 'oidc' | 'apiKey'
-        id: string
         scopes: string[]
         mayActFor: boolean
         /** Format: date-time */
         expiresAt: string
+        name?: string
+        /** @enum {string} */
+        kind: 'oidc' | 'apiKey'
+        id: string
       } | null
       /** @description Details about this service. Null unless a user is signed in. */
       service: {
@@ -10963,14 +10964,15 @@ export interface operations {
            *       "sandbox": true,
            *       "oidc": true,
            *       "user": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard",
            *         "scopes": [
            *           "rooms:read",
            *           "rooms:command"
            *         ],
            *         "mayActFor": true,
-           *         "expiresAt": "2026-03-26T17:29:16.000Z"
+           *         "expiresAt": "2026-03-26T17:29:16.000Z",
+           *         "name": "warehouse",
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
            *       },
            *       "service": {
            *         "version": "1.0.0",
@@ -11014,14 +11016,15 @@ export interface operations {
            *       "sandbox": true,
            *       "oidc": true,
            *       "user": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard",
            *         "scopes": [
            *           "rooms:read",
            *           "rooms:command"
            *         ],
            *         "mayActFor": true,
-           *         "expiresAt": "2026-03-26T17:29:16.000Z"
+           *         "expiresAt": "2026-03-26T17:29:16.000Z",
+           *         "name": "warehouse",
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
            *       },
            *       "service": {
            *         "version": "1.0.0",

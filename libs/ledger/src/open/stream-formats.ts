@@ -18,6 +18,7 @@ import {
   expiredRoomStreamPrefix,
   legalHoldsStream,
   quarantinePrefix,
+  sessionGrantStreamPrefix,
   signOutStreamPrefix,
 } from '../streams.js'
 
@@ -155,6 +156,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     }),
     'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
     [signOutStreamPrefix]: unaudited({ SessionEnded: {} }),
+    [sessionGrantStreamPrefix]: unaudited({ RenewalStarted: {}, GrantSaved: { sealed: isString } }),
     [restoreMarksStream]: unaudited({ LedgerRestored: {} }),
     [roomMovesStream]: unaudited({ FirstRoomMoved: {} }),
     feedConsumers: consumerRegistry,

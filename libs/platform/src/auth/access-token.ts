@@ -3,7 +3,11 @@ import { scopes, type Credential } from './credential.js'
 
 /** The maximum length of the `sub` claim, as set by OpenID Connect. */
 const maxSubjectBytes = 255
+const maxNameBytes = 255
 const accessTokenTypes = ['jwt', 'at+jwt']
+const defaultPermissionsClaims = ['scope', 'scp', 'permissions', 'roles']
+/** In order of preference. Two people can have the same `name`. */
+const nameClaims = ['email', 'preferred_username', 'name']
 
 export interface RejectedToken {
   /** Why the token was rejected. This text is sent to the client and logged. It never contains quotes, backslashes, or token content. */
@@ -17,8 +21,9 @@ export const rejectToken = (reason: string): RejectedToken => ({ refused: reason
  *
  * Issuers sign ID tokens and logout tokens with the same keys as access tokens, so the type must be checked too. A token that is bound
  * to its holder's key (`cnf`) is rejected, because it is not a bearer token.
+ * @param permissionsClaim The only claim that grants scopes (OIDC_PERMISSIONS_CLAIM).
  */
-export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential | RejectedToken => {
+export const readAccessToken = (typ: unknown, payload: JWTPayload, permissionsClaim?: string): Credential | RejectedToken => {
   if (!isAccessTokenType(typ)) {
     return rejectToken('The token is not an access token (typ).')
   }
@@ -32,9 +37,39 @@ export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential |
   if (typeof sub !== 'string' || sub === '' || Buffer.byteLength(sub) > maxSubjectBytes || /\p{Cc}/u.test(sub)) {
     return rejectToken(`The subject of the token (sub) must be a string of 1 to ${maxSubjectBytes} bytes without control characters.`)
   }
-  const granted = new Set([payload['scope'], payload['scp'], payload['permissions'], payload['roles']].flatMap(parseScopeClaim))
-  return { kind: 'oidc', id: sub, scopes: scopes.filter((scope) => granted.has(scope)), mayActFor: false, expiresAt: payload.exp! * 1000 }
+  const permissionsClaims = permissionsClaim === undefined ? defaultPermissionsClaims : [permissionsClaim]
+  const granted = new Set(permissionsClaims.flatMap((claim) => parseScopeClaim(findClaim(payload, claim))))
+  return {
+    kind: 'oidc',
+    id: sub,
+    name: readPersonName(payload),
+    scopes: scopes.filter((scope) => granted.has(scope)),
+    mayActFor: false,
+    expiresAt: payload.exp! * 1000,
+  }
 }
+
+/** Finds a claim by a path such as `realm_access.roles`. A dot can also be part of a key, as in `https://example.org/roles`. */
+const findClaim = (claims: unknown, path: string): unknown => {
+  const entries = typeof claims === 'object' && claims !== null ? Object.entries(claims) : []
+  return entries
+    .filter(([key]) => `${path}.`.startsWith(`${key}.`))
+    .map(([key, value]: [string, unknown]) => (key === path ? value : findClaim(value, path.slice(key.length + 1))))
+    .find((value) => value !== undefined)
+}
+
+/** Returns the most specific name in the tokens. Characters that could break a line or reverse the text next to the name are removed. */
+export const readPersonName = (...payloads: readonly JWTPayload[]): string | undefined =>
+  nameClaims
+    .flatMap((claim) => payloads.map((payload) => payload[claim]))
+    .filter((value) => typeof value === 'string')
+    .map((value) =>
+      value
+        .toWellFormed()
+        .replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, ' ')
+        .trim(),
+    )
+    .find((name) => name !== '' && Buffer.byteLength(name) <= maxNameBytes)
 
 /**
  * Checks a token's `typ` header. The `application/` prefix is optional (RFC 7515, section 4.1.9). Issuers that predate RFC 9068 omit the

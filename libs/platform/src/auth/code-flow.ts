@@ -1,4 +1,6 @@
+import { decodeJwt } from 'jose'
 import * as openid from 'openid-client'
+import { readPersonName } from './access-token.js'
 
 interface CodeFlowOptions {
   readonly issuer: string
@@ -13,7 +15,25 @@ export interface AuthorizationCodeFlowSecrets {
   readonly verifier: string
 }
 
+export interface IssuedTokens {
+  /** The caller must still verify this token. */
+  readonly accessToken: string
+  readonly refreshToken: string | undefined
+}
+
+export interface SignInResult extends IssuedTokens {
+  /** The person's name. Many issuers put it only in the ID token. */
+  readonly name: string | undefined
+}
+
 const timeoutSeconds = 5
+
+/**
+ * An issuer may ignore `offline_access` without `prompt=consent` (OpenID Connect Core 1.0, section 11). Entra ID does not need the prompt,
+ * and with it would turn away every user who may not give consent.
+ */
+const needsConsentPrompt = (issuer: string, scope: string): boolean =>
+  scope.split(' ').includes('offline_access') && !/microsoftonline|^sts\.windows\.net$/.test(new URL(issuer).hostname)
 
 /**
  * Returns the client authentication methods to try. If the issuer advertises none, the default is `client_secret_basic` (OpenID Connect
@@ -52,6 +72,12 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
       throw error
     }))
 
+  /** Some issuers, such as Ory Hydra, advertise several methods but accept only the one registered for this client, so each is tried. */
+  const requestTokens = async <Tokens>(send: (configuration: openid.Configuration) => Promise<Tokens>): Promise<Tokens> => {
+    const [first, ...others] = await getConfigurations()
+    return others.reduce((attempt, next) => attempt.catch((error) => (isClientRejected(error) ? send(next) : attempt)), send(first))
+  }
+
   return {
     /**
      * Starts a sign-in.
@@ -64,6 +90,7 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
       const url = openid.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
         scope: `openid ${client.scope}`,
+        ...(needsConsentPrompt(issuer, client.scope) && { prompt: 'consent' }),
         // Some identity providers require `audience` before they issue an access token for an API. The others ignore this parameter.
         audience,
         state: secrets.state,
@@ -76,19 +103,32 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
     /**
      * Completes a sign-in by exchanging the authorization code for an access token.
      * @param callbackUrl The URL that the issuer redirected the browser to, including its query string.
-     * @returns the access token, which the caller must still verify.
      * @throws Error if the issuer rejects the code, is unreachable, or sends a response that belongs to another sign-in.
      */
-    finish: async (callbackUrl: URL, { state, nonce, verifier }: AuthorizationCodeFlowSecrets): Promise<string> => {
+    finish: async (callbackUrl: URL, { state, nonce, verifier }: AuthorizationCodeFlowSecrets): Promise<SignInResult> => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
-      const [first, ...others] = await getConfigurations()
-      const exchangeCode = async (configuration: openid.Configuration) =>
-        (await openid.authorizationCodeGrant(configuration, callbackUrl, checks)).access_token
-      // Some issuers, such as Ory Hydra, advertise several methods but accept only the one registered for this client. Try each in turn.
-      return others.reduce(
-        (attempt, next) => attempt.catch((error) => (isClientRejected(error) ? exchangeCode(next) : attempt)),
-        exchangeCode(first),
-      )
+      const tokens = await requestTokens((configuration) => openid.authorizationCodeGrant(configuration, callbackUrl, checks))
+      if (tokens.access_token.split('.').length !== 3) {
+        throw new Error('The identity provider returned an access token that is not a JWT. Check that OIDC_AUDIENCE is registered there')
+      }
+      const name = readPersonName(decodeJwt(tokens.access_token), tokens.claims() ?? {})
+      return { accessToken: tokens.access_token, refreshToken: tokens.refresh_token, name }
+    },
+    /**
+     * Exchanges a refresh token for new tokens.
+     * @returns undefined if the issuer rejects the token, as it does for a disabled user.
+     * @throws Error if a later attempt may succeed.
+     */
+    refresh: async (refreshToken: string): Promise<IssuedTokens | undefined> => {
+      try {
+        const tokens = await requestTokens((configuration) => openid.refreshTokenGrant(configuration, refreshToken))
+        return { accessToken: tokens.access_token, refreshToken: tokens.refresh_token ?? refreshToken }
+      } catch (error) {
+        if (error instanceof openid.ResponseBodyError && error.status <= 403 && error.error !== 'invalid_client') {
+          return undefined
+        }
+        throw error
+      }
     },
   }
 }

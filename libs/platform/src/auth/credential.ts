@@ -11,6 +11,8 @@ export type RouteAccess = 'public' | RequiredScopes
 export interface Credential {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
+  /** The person's email address, user name, or name, as the OIDC issuer gave it. It grants nothing. */
+  readonly name?: string | undefined
   readonly scopes: readonly Scope[]
   /** Whether the credential may send `On-Behalf-Of`. */
   readonly mayActFor: boolean

@@ -22,7 +22,7 @@ export interface GuardRoutesOptions {
   /** The scope required for `/docs` and its assets, the OpenAPI and AsyncAPI documents, and the event schemas. Default: public. */
   readonly docs?: Scope | undefined
   /** Looks up the session of a request that has no other credential. */
-  readonly session?: (request: AuthenticatedRequest) => Promise<Credential> | undefined
+  readonly session?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<Credential> | undefined
   /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
@@ -72,6 +72,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   /** Authenticates a request. A rejection is returned, not thrown, because concurrency limits and the access log still apply to it. */
   const tryAuthenticate = async (
     request: AuthenticatedRequest,
+    reply: FastifyReply,
     requiredScopes: RequiredScopes,
     allowsKeyInQuery = false,
   ): Promise<Problem | undefined> => {
@@ -82,7 +83,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       keyInQuery,
       onBehalfOf,
       client: request.ip,
-      session: () => options.session?.(request),
+      session: () => options.session?.(request, reply),
       onIdentified: (requester) => (request.identified = requester),
     }
     request.reauthenticate = () => authenticate(authentication, requiredScopes)
@@ -103,7 +104,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     requiredScopes: RequiredScopes,
     { keyInQuery, unbounded, isRecorded }: FastifyContextConfig,
   ): Promise<void> => {
-    const rejection = await tryAuthenticate(request, requiredScopes, keyInQuery)
+    const rejection = await tryAuthenticate(request, reply, requiredScopes, keyInQuery)
     if (!unbounded) {
       await options.admit?.(request, reply)
     }

@@ -21,7 +21,7 @@ type RemoteKeySet = ReturnType<typeof createRemoteJWKSet>
  * @throws Error if the issuer is unreachable, the document names another issuer, or the key set uses a less secure
  * protocol than the issuer.
  */
-const discoverJwksUrl = async (issuer: string): Promise<URL> => {
+export const discoverJwksUrl = async (issuer: string): Promise<URL> => {
   const response = await fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
     signal: AbortSignal.timeout(discoveryTimeoutMs),
   })
@@ -66,7 +66,7 @@ const createFetchWithCooldown = (): FetchImplementation => {
  * The issuer's keys are found through its discovery document and cached. They are fetched again if a token names an unknown key. They are
  * also fetched again if a signature does not match, because some issuers replace a key but keep its ID.
  */
-export const createOidcVerifier = (issuer: string, audience: string) => {
+export const createOidcVerifier = (issuer: string, audience: string, permissionsClaim?: string) => {
   const keySetOptions = { cacheMaxAge: keyCacheMaxAgeMs, cooldownDuration: refetchCooldownMs, [customFetch]: createFetchWithCooldown() }
   let cachedKeySet: Promise<RemoteKeySet> | undefined
   const getKeySet = (): Promise<RemoteKeySet> =>
@@ -129,7 +129,7 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
         if (payload.exp! * 1000 <= Date.now()) {
           return rejectToken('The token has expired (exp).')
         }
-        return readAccessToken(protectedHeader.typ, payload)
+        return readAccessToken(protectedHeader.typ, payload, permissionsClaim)
       } catch (error) {
         if (error instanceof errors.JOSEError) {
           return toRejectedToken(error)

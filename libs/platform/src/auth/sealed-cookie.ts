@@ -1,11 +1,15 @@
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { getBasePath } from '../http/paths.js'
+import { createSealer } from './sealer.js'
 
-const algorithm = 'aes-256-gcm'
-const keyBytes = 32
-const nonceBytes = 12
-const tagBytes = 16
+/** Times are in Unix milliseconds. */
+export interface CookieContent<Value> {
+  readonly value: Value
+  /** When the value expires. Releases up to 0.4.0 cannot renew a value, and ignore the cookie from then on. */
+  readonly until: number
+  /** If set, the cookie can be read until this later time, so that its expired value can be renewed. */
+  readonly renewableUntil?: number | undefined
+}
 
 interface SealedCookieOptions {
   readonly name: string
@@ -24,31 +28,7 @@ interface SealedCookieOptions {
  * Browsers do not allow `__Host-` with a path, so the prefix is then `__Secure-` (RFC 6265bis, section 4.1.3).
  */
 export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }: SealedCookieOptions) => {
-  // The key depends on the cookie's name, so that the value of one cookie cannot be used as the value of another.
-  const key = new Uint8Array(hkdfSync('sha256', secret, '', `room-ledger ${name}`, keyBytes))
-
-  const seal = (value: Value, until: number): string => {
-    const nonce = randomBytes(nonceBytes)
-    const cipher = createCipheriv(algorithm, key, nonce)
-    const plaintext = JSON.stringify({ value, until })
-    return Buffer.concat([nonce, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]).toString('base64url')
-  }
-
-  const unseal = (sealed: string) => {
-    const bytes = Buffer.from(sealed, 'base64url')
-    if (bytes.length < nonceBytes + tagBytes) {
-      return undefined
-    }
-    const decipher = createDecipheriv(algorithm, key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes })
-    decipher.setAuthTag(bytes.subarray(-tagBytes))
-    try {
-      const plaintext = Buffer.concat([decipher.update(bytes.subarray(nonceBytes, -tagBytes)), decipher.final()])
-      const content = JSON.parse(plaintext.toString()) as { readonly value: Value; readonly until: number }
-      return content.until > Date.now() ? content : undefined
-    } catch {
-      return undefined
-    }
-  }
+  const { seal, unseal } = createSealer<CookieContent<Value>>(secret, name)
 
   const isSecure = ({ protocol }: FastifyRequest): boolean => protocol === 'https' || publicUrl?.startsWith('https:') === true
   const basePath = getBasePath(publicUrl)
@@ -77,10 +57,12 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   return {
     isSent: (request: FastifyRequest): boolean => getCookie(request) !== undefined,
     /** Returns the cookie's value, or undefined if the cookie is missing, was tampered with, or has expired. */
-    read: (request: FastifyRequest) => unseal(getCookie(request) ?? ''),
-    /** @param until When the cookie expires, in Unix milliseconds. */
-    write: (request: FastifyRequest, reply: FastifyReply, value: Value, until: number): void =>
-      setCookie(request, reply, seal(value, until), Math.floor((until - Date.now()) / 1000)),
+    read: (request: FastifyRequest): CookieContent<Value> | undefined => {
+      const content = unseal(getCookie(request) ?? '')
+      return content && (content.renewableUntil ?? content.until) > Date.now() ? content : undefined
+    },
+    write: (request: FastifyRequest, reply: FastifyReply, value: Value, until: number, renewableUntil?: number): void =>
+      setCookie(request, reply, seal({ value, until, renewableUntil }), Math.floor(((renewableUntil ?? until) - Date.now()) / 1000)),
     remove: (request: FastifyRequest, reply: FastifyReply): void => setCookie(request, reply, '', 0),
   }
 }

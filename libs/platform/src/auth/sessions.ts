@@ -1,11 +1,12 @@
-import { hash, randomUUID } from 'node:crypto'
+import { hash, randomBytes, randomUUID } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
 import type { Settings } from '../settings/load-settings.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from './credential.js'
-import { createSealedCookie } from './sealed-cookie.js'
+import { createSealedCookie, type CookieContent } from './sealed-cookie.js'
+import type { Grant, RenewableSession, SessionRenewer } from './session-renewer.js'
 
 const maxSessionMs = 12 * 3_600_000
 const safeMethods = ['GET', 'HEAD', 'OPTIONS']
@@ -13,10 +14,24 @@ const safeMethods = ['GET', 'HEAD', 'OPTIONS']
 /** The maximum number of revoked sessions to remember. Anonymous clients cannot fill the list, because signing out requires a session. */
 const maxRevokedSessions = 100_000
 
-/** The owner of a session, as stored in the cookie. It never contains a secret or a token. */
+/** By default, nginx rejects a response with over 4 KB of headers. A longer refresh token is kept only by the `SessionRenewer`. */
+const maxRefreshTokenInCookie = 1_500
+
+/** The owner of a session, as stored in the cookie. It never contains an API key or an access token. */
 type SessionOwner =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
-  | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
+  | {
+      readonly kind: 'oidc'
+      readonly id: string
+      readonly name?: string | undefined
+      readonly scopes: readonly Scope[]
+      readonly issuer: string
+    }
+
+type CookieValue = SessionOwner & {
+  readonly session: string
+  readonly renewal?: Pick<Grant, 'generation' | 'refreshToken'> & { readonly secret: string }
+}
 
 export interface Session extends Credential {
   /** When the session expires, in Unix milliseconds. */
@@ -35,16 +50,18 @@ interface SessionManagerOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
   readonly apiKeys: ApiKeys | undefined
   /** Without a registry, a sign-out applies only to this process. */
   readonly signOuts?: SignOutRegistry
+  /** Without a renewer, a session ends with its access token. */
+  readonly renewer?: SessionRenewer | undefined
 }
 
 /**
  * Manages browser sessions. Each session is stored in a sealed cookie, so it survives restarts and works on every instance.
  *
- * A session lasts at most 12 hours. It ends earlier if its API key is removed or gets a new secret, or if its token expires. Signing out
- * also revokes copies of the cookie.
+ * A session lasts at most 12 hours. It ends earlier if its API key is removed or gets a new secret, or if its token expires and the
+ * issuer does not renew it. Signing out also revokes copies of the cookie.
  */
-export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUrl }: SessionManagerOptions) => {
-  const cookie = createSealedCookie<SessionOwner & { readonly session: string }>({
+export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc, publicUrl }: SessionManagerOptions) => {
+  const cookie = createSealedCookie<CookieValue>({
     name: 'room-ledger-session',
     sameSite: 'Strict',
     secret,
@@ -52,7 +69,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUr
   })
   // Uses `maxSize` because `max` would allocate the cache's full memory at startup, which takes 20 ms.
   const revokedSessions = new LRUCache<string, true>({ maxSize: maxRevokedSessions, sizeCalculation: () => 1 })
-  const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience])
+  const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience].concat(oidc?.permissionsClaim ?? []))
 
   /** Returns a fingerprint of an API key that changes whenever the key's secret does, or undefined if the key no longer exists. */
   const getKeyFingerprint = (id: string): string | undefined => {
@@ -60,18 +77,51 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUr
     return key && hash('sha256', key.sha256)
   }
 
-  const toSessionOwner = ({ kind, id, scopes }: Credential): SessionOwner =>
-    kind === 'apiKey' ? { kind, id, proof: getKeyFingerprint(id)! } : { kind, id, scopes, issuer: trustedIssuer }
+  const toSessionOwner = ({ kind, id, name, scopes }: Credential): SessionOwner =>
+    kind === 'apiKey' ? { kind, id, proof: getKeyFingerprint(id)! } : { kind, id, name, scopes, issuer: trustedIssuer }
 
   const toCredential = (owner: SessionOwner): Credential | undefined => {
     if (owner.kind === 'apiKey') {
       return owner.proof === getKeyFingerprint(owner.id) ? apiKeys!.findById(owner.id)!.credential : undefined
     }
-    const { kind, id, scopes, issuer } = owner
-    return oidc && issuer === trustedIssuer ? { kind, id, scopes, mayActFor: false } : undefined
+    const { kind, id, name, scopes, issuer } = owner
+    return oidc && issuer === trustedIssuer ? { kind, id, name, scopes, mayActFor: false } : undefined
   }
 
-  const find = async (request: FastifyRequest): Promise<Session | undefined> => {
+  const writeRenewableCookie = (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    session: Session,
+    renewable: RenewableSession,
+    grant: Grant,
+  ): void => {
+    const refreshToken = grant.refreshToken!.length <= maxRefreshTokenInCookie ? grant.refreshToken : undefined
+    const renewal = { secret: renewable.secret, generation: grant.generation, refreshToken }
+    const value = { ...toSessionOwner(session), session: renewable.sessionId, renewal }
+    cookie.write(request, reply, value, Math.min(grant.expiresAt, session.expiresAt), session.expiresAt)
+  }
+
+  const renew = async (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    session: Session,
+    { value, until }: CookieContent<CookieValue>,
+  ): Promise<Session | undefined> => {
+    const { secret: sessionSecret, ...tokenState } = value.renewal!
+    const renewable = { sessionId: value.session, subject: session.id, secret: sessionSecret }
+    const grant = await renewer?.renew(renewable, { ...tokenState, scopes: session.scopes, expiresAt: until })
+    if (!grant) {
+      return undefined
+    }
+    const renewed = { ...session, scopes: grant.scopes }
+    // An event stream is authenticated again after its headers were sent.
+    if (!reply.raw.headersSent) {
+      writeRenewableCookie(request, reply, renewed, renewable, grant)
+    }
+    return renewed
+  }
+
+  const find = async (request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> => {
     const content = cookie.read(request)
     if (!content || revokedSessions.has(content.value.session)) {
       return undefined
@@ -81,11 +131,12 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUr
       revokedSessions.set(content.value.session, true, { ttl: maxSessionMs })
       return undefined
     }
-    return credential && { ...credential, expiresAt: content.until }
+    const session = credential && { ...credential, expiresAt: content.renewableUntil ?? content.until }
+    return session && content.value.renewal && content.until <= Date.now() ? renew(request, reply, session, content) : session
   }
 
-  const requireSession = async (request: FastifyRequest): Promise<Session> => {
-    const session = await find(request)
+  const requireSession = async (request: FastifyRequest, reply: FastifyReply): Promise<Session> => {
+    const session = await find(request, reply)
     // An invalid session does not count as a failed authentication attempt. Browsers resend cookies automatically, and a valid cookie
     // cannot be guessed.
     if (!session) {
@@ -102,18 +153,21 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUr
   }
 
   return {
-    /** Returns the request's session, or undefined if it has no valid session. */
+    /**
+     * Returns the request's session, or undefined if it has no valid session.
+     * @throws Problem 503 if the session must be renewed and the issuer is unavailable.
+     */
     find,
     /**
      * Authenticates a request by its session.
      * @returns undefined if the request has no session cookie.
-     * @throws Problem 401 if the session has ended, or 403 for a write that does not come from one of this service's pages.
+     * @throws Problem 401 if the session has ended, 403 for a write that does not come from one of this service's pages, or 503.
      */
-    authenticate: (request: FastifyRequest): Promise<Session> | undefined => {
+    authenticate: (request: FastifyRequest, reply: FastifyReply): Promise<Session> | undefined => {
       if (!cookie.isSent(request)) {
         return undefined
       }
-      return requireSession(request)
+      return requireSession(request, reply)
     },
     /**
      * Rejects a request that comes from another website. Otherwise, that site could sign the user in as someone else.
@@ -131,6 +185,13 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, oidc, publicUr
       const expiresAt = Math.min(Date.now() + maxSessionMs, credential.expiresAt ?? Infinity)
       cookie.write(request, reply, { ...toSessionOwner(credential), session: randomUUID() }, expiresAt)
       return { ...credential, expiresAt }
+    },
+    /** Begins an OIDC session that outlasts its first access token. */
+    beginRenewable: async (request: FastifyRequest, reply: FastifyReply, credential: Credential, refreshToken: string): Promise<void> => {
+      const renewable = { sessionId: randomUUID(), subject: credential.id, secret: randomBytes(32).toString('base64url') }
+      const grant = { generation: 0, scopes: credential.scopes, expiresAt: credential.expiresAt!, refreshToken }
+      await renewer?.save(renewable, grant)
+      writeRenewableCookie(request, reply, { ...credential, expiresAt: Date.now() + maxSessionMs }, renewable, grant)
     },
     /** Removes the cookie even if the registry fails, and then throws the registry's error. */
     end: async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {

@@ -28,6 +28,13 @@ export const readAccessSettings = ({ string, path, secret, url, choice, ipRanges
   if (issuer !== undefined && audience === undefined) {
     report('OIDC_AUDIENCE', 'is required with OIDC_ISSUER')
   }
+  const permissionsClaim = string('OIDC_PERMISSIONS_CLAIM')
+  if (permissionsClaim !== undefined && issuer === undefined) {
+    report('OIDC_PERMISSIONS_CLAIM', 'requires OIDC_ISSUER to be set too')
+  }
+  if (permissionsClaim !== undefined && /[\s,]/.test(permissionsClaim)) {
+    report('OIDC_PERMISSIONS_CLAIM', 'must name one claim, such as roles or realm_access.roles')
+  }
   const clientId = string('OIDC_CLIENT_ID')
   const clientSecret = secret('OIDC_CLIENT_SECRET')
   const clientScope = string('OIDC_SCOPE') ?? 'rooms:read rooms:command events:read audit:read admin'
@@ -42,7 +49,7 @@ export const readAccessSettings = ({ string, path, secret, url, choice, ipRanges
   }
   return {
     apiKeysFile,
-    oidc: issuer !== undefined && audience !== undefined ? { issuer, audience } : undefined,
+    oidc: issuer !== undefined && audience !== undefined ? { issuer, audience, permissionsClaim } : undefined,
     /** The service's client registration at the issuer. If undefined, the console does not offer single sign-on. */
     oidcClient: clientId === undefined ? undefined : { id: clientId, secret: clientSecret, scope: clientScope },
     /** The scope that `/metrics` requires. If undefined, the endpoint is public. */

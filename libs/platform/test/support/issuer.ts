@@ -47,6 +47,8 @@ export const startIssuer = async () => {
     /** The client authentication methods that the discovery document advertises, and the one that is accepted. */
     advertisedAuthMethods: undefined as readonly string[] | undefined,
     acceptedAuthMethod: 'client_secret_basic',
+    /** Returns the token response for a refresh token, or undefined to reject it. */
+    refresh: async (_refreshToken: string): Promise<object | undefined> => undefined,
   }
   /** For each authorization code, the request that it was issued for and the tokens that it is exchanged for. */
   const codes = new Map<string, { params: URLSearchParams; tokens: object }>()
@@ -64,6 +66,11 @@ export const startIssuer = async () => {
       const form = new URLSearchParams(await text(request))
       if (!isClientAuthenticated(state.acceptedAuthMethod, form, request.headers.authorization)) {
         return void response.writeHead(401, { 'WWW-Authenticate': 'Basic' }).end(JSON.stringify({ error: 'invalid_client' }))
+      }
+      if (form.has('refresh_token')) {
+        const renewed = await state.refresh(form.get('refresh_token')!)
+        const body = renewed ? { token_type: 'Bearer', ...renewed } : { error: 'invalid_grant' }
+        return void response.writeHead(renewed ? 200 : 400).end(JSON.stringify(body))
       }
       const { params, tokens } = codes.get(form.get('code') ?? '') ?? {}
       codes.delete(form.get('code') ?? '')
@@ -94,13 +101,19 @@ export const startIssuer = async () => {
    * @param accessToken The token that the service will receive.
    * @returns the URL that the browser is redirected back to.
    */
-  const signIn = async (authorizationUrl: string, accessToken: string): Promise<URL> => {
+  const signIn = async (
+    authorizationUrl: string,
+    accessToken: string,
+    { refreshToken, profile }: { refreshToken?: string; profile?: object } = {},
+  ): Promise<URL> => {
     const params = new URL(authorizationUrl).searchParams
     const now = Math.floor(Date.now() / 1000)
     const claims = { iss: url, aud: params.get('client_id')!, sub: 'ann', iat: now, exp: now + 60, nonce: params.get('nonce') }
-    const idToken = await new SignJWT(claims).setProtectedHeader({ alg: 'RS256', kid: 'RS256' }).sign(keyPairs.get('RS256')!.privateKey)
+    const idToken = await new SignJWT({ ...claims, ...profile })
+      .setProtectedHeader({ alg: 'RS256', kid: 'RS256' })
+      .sign(keyPairs.get('RS256')!.privateKey)
     const code = randomUUID()
-    codes.set(code, { params, tokens: { access_token: accessToken, id_token: idToken } })
+    codes.set(code, { params, tokens: { access_token: accessToken, id_token: idToken, refresh_token: refreshToken } })
     const callbackUrl = new URL(params.get('redirect_uri')!)
     callbackUrl.search = String(new URLSearchParams({ code, state: params.get('state')!, session_state: 'what-keycloak-adds' }))
     return callbackUrl
