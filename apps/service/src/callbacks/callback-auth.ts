@@ -16,7 +16,7 @@ import {
 } from '#platform'
 import { isBeforeHookCommand } from '#room'
 import type { CallbackMonitor } from './callback-monitor.js'
-import { readQueryAndHeaders, type QueryAndHeaders } from './original-request.js'
+import { readQueryAndHeaders, type QueryAndHeaders } from './forwarding/original-request.js'
 import { createSenderVerifier, type SenderVerifier } from './verify-sender.js'
 
 declare module 'fastify' {

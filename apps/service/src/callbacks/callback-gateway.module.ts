@@ -2,10 +2,11 @@ import { Module, type DynamicModule, type InjectionToken, type Provider } from '
 import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
 import { INBOX_FORWARDERS } from '../deliveries/tokens.js'
-import { BeforeHookService } from './before-hook.service.js'
+import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
 import { CallbackGateway } from './callback-gateway.js'
 import { CallbackMonitor } from './callback-monitor.js'
+import { ForwardingIntake } from './forwarding/forwarding-intake.js'
 import { ReceivedCallbackLog } from './received-callback-log.js'
 import { CALLBACK_READER } from './tokens.js'
 
@@ -20,6 +21,7 @@ export class CallbackGatewayModule {
       expose(CallbackIntake, 'intake'),
       expose(CALLBACK_READER, 'read'),
       expose(INBOX_FORWARDERS, 'forwarders'),
+      expose(ForwardingIntake, 'forwardingIntake'),
       expose(BeforeHookService, 'beforeHooks'),
       expose(ReceivedCallbackLog, 'receivedLog'),
       expose(RunTracker, 'runTracker'),

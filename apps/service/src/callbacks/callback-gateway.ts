@@ -7,9 +7,10 @@ import type { Logger, Settings } from '#platform'
 import { isPlausibleTime } from '#room'
 import { recordForwardingAttempt } from '../deliveries/deliveries.metrics.js'
 import { Clock } from '../infrastructure/clock.js'
-import { BeforeHookService } from './before-hook.service.js'
+import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
 import { CallbackMonitor } from './callback-monitor.js'
+import { ForwardingIntake } from './forwarding/forwarding-intake.js'
 import { countDrainedCallback, registerInboxGauges } from './inbox.metrics.js'
 import { ReceivedCallbackLog } from './received-callback-log.js'
 
@@ -19,6 +20,7 @@ export class CallbackGateway {
   readonly read: CallbackReader
   readonly intake: CallbackIntake
   readonly forwarders: readonly InboxForwarder[]
+  readonly forwardingIntake: ForwardingIntake
   readonly beforeHooks: BeforeHookService
   readonly receivedLog: ReceivedCallbackLog
   readonly runTracker: RunTracker
@@ -48,6 +50,7 @@ export class CallbackGateway {
     this.forwarders = live.callbackForwardUrls.map(
       (url) => new InboxForwarder({ url, proxy, inbox, logger, onAttempt: recordForwardingAttempt }),
     )
+    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders)
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))

@@ -69,7 +69,7 @@ export const registerStandbyRoutes = async (
     void sendProblem(reply, problem, toRedactedPath(request.url))
   })
 
-  const handler = new RecordCallbackHandler(gateway.intake, gateway.forwarders, undefined, gateway.beforeHooks, gateway.monitor)
+  const handler = new RecordCallbackHandler(gateway.forwardingIntake, undefined, gateway.beforeHooks, gateway.monitor)
   const receiveCallback = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     const callback = readVerifiedCallback(request)
     const { status, headers, body } = await callback.slot.holdDuring(handler.execute(new RecordCallbackCommand(callback)))

@@ -9,7 +9,7 @@ import {
   type MentionCounts,
   type RecordedErasure,
 } from '#ledger'
-import { BeforeHookService } from '../../callbacks/before-hook.service.js'
+import { BeforeHookService } from '../../callbacks/before-hooks/before-hook.service.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ErasureService } from '../erasure.service.js'
 import { ERASURES } from '../tokens.js'

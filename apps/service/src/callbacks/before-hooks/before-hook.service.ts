@@ -1,13 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { withTimeout } from '#async'
-import type { BeforeHookRelay, HookResponse, ForwardedCallback } from '#feed/deliveries'
+import type { BeforeHookRelay, HookResponse } from '#feed/deliveries'
 import type { CallbackIntake } from '#ledger/inbox'
 import { callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
 import { Problem, type Logger, type ProblemOptions } from '#platform'
 import { markErrorAsSensitive } from '#store'
-import { acknowledgment, invalidCallbackProblem } from './callback-responses.js'
-import { decompressBody } from './decompress-body.js'
+import type { IncomingCallback } from '../callback-auth.js'
+import { acknowledgment, invalidCallbackProblem } from '../callback-responses.js'
+import { decompressBody } from '../decompress-body.js'
 
 /** How long shutdown waits for pending writes. They take longer only if the store hangs and the inbox cannot help. */
 const closeTimeoutMs = 2_000
@@ -28,22 +29,13 @@ const relayProblems: Readonly<Record<'unreachable' | 'timeout' | 'disconnected',
   },
 }
 
-export interface BeforeHookRequest {
-  /** The verified sender and the decompressed body. */
-  readonly callback: RawCallback
-  /** The query, headers, and body exactly as the vendor sent them. */
-  readonly original: ForwardedCallback
-  readonly requestId: string
-  readonly isDisconnected: () => boolean
-}
-
 export interface BeforeHookOutcome {
   readonly result: 'ignored' | 'kept' | 'quarantined'
   /** The response to send to the vendor. It must not be changed, because the stored event contains a copy of it. */
   readonly response: HookResponse
 }
 
-/** Handles before-hooks: callbacks in which the vendor asks whether to allow an action. It responds even if the event store is down. */
+/** Handles before-hooks: callbacks in which the vendor asks whether to allow an action, such as a gift. It works without the store. */
 export class BeforeHookService {
   private readonly inFlight = new Set<Promise<unknown>>()
   private readonly writes = new Set<Promise<void>>()
@@ -58,10 +50,11 @@ export class BeforeHookService {
 
   /**
    * Forwards the callback to the backend, and records it together with the response.
+   * @param body The decompressed body.
    * @throws Problem 400 if the body is not JSON. In that case, the callback is not forwarded or stored.
    */
-  handle(request: BeforeHookRequest): Promise<BeforeHookOutcome> {
-    const outcome = this.relayAndRecord(request).finally(() => this.inFlight.delete(outcome))
+  handle(request: IncomingCallback, body: Buffer): Promise<BeforeHookOutcome> {
+    const outcome = this.relayAndRecord(request, body).finally(() => this.inFlight.delete(outcome))
     this.inFlight.add(outcome)
     return outcome
   }
@@ -78,7 +71,10 @@ export class BeforeHookService {
     await Promise.all([this.relay.close(), withTimeout(closeTimeoutMs, () => this.flush(), { fallback: undefined })])
   }
 
-  private async relayAndRecord({ callback, original, requestId, isDisconnected }: BeforeHookRequest): Promise<BeforeHookOutcome> {
+  private async relayAndRecord(request: IncomingCallback, body: Buffer): Promise<BeforeHookOutcome> {
+    const { sender, clientIp, rawBody, requestId, isDisconnected } = request
+    const callback = { ...sender, receivedFrom: clientIp, body }
+    const original = { ...request.readQueryAndHeaders(), body: rawBody }
     const receivedAt = this.now()
     const hook: ParsedCallback = this.read({ ...callback, receivedAt }, receivedAt)
     if (hook.kind === 'refused') {
