@@ -61,7 +61,7 @@ export const enrichOpenApiOperation = (
   }
   const commonHeaders = [
     ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
-    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts'] : []),
+    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts', 'Ledger-Covered-Since'] : []),
   ]
   const describeJson = (status: number, handlerSchema: JsonSchema) => {
     const body = status in schemaNames ? { $ref: `#/components/schemas/${schemaNames[status]}` } : handlerSchema

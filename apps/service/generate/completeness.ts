@@ -24,8 +24,16 @@ const coverageGapsSchema = {
   properties: {
     count: { type: 'integer' },
     seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
+    briefRestarts: { type: 'integer', description: 'How many of the gaps are clean restarts of under a minute.' },
   },
-  required: ['count', 'seconds'],
+  required: ['count', 'seconds', 'briefRestarts'],
+}
+
+const coveredSinceSchema = {
+  type: 'string',
+  format: 'date-time',
+  description:
+    'When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.',
 }
 
 /** Adds the fields that `enforceCompleteness` can append to a response. The schema is modified in place. */
@@ -36,6 +44,6 @@ export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRul
     rules.readsIndex && { indexLag: indexLagSchema },
     rules.canExpire && { expiredBefore: expiredBeforeSchema },
     rules.dependsOnInbox && { inboxBacklog: inboxBacklogSchema },
-    rules.coveragePeriod && { coverageGaps: coverageGapsSchema },
+    rules.coveragePeriod && { coverageGaps: coverageGapsSchema, coveredSince: coveredSinceSchema },
   )
 }

@@ -52,6 +52,11 @@ export const responseHeaders = {
     schema: { type: 'integer' },
     example: 1,
   },
+  'Ledger-Covered-Since': {
+    description: 'When coverage was first recorded, if `from` or `at` is earlier.',
+    schema: text,
+    example: '2025-12-26T17:29:16.000Z',
+  },
   'Preference-Applied': { description: 'The preferences in `Prefer` that were honored.', schema: text, example: 'wait=10' },
   'Retry-After': { required: true, description: 'The number of seconds to wait before retrying.', schema: { type: 'integer' }, example: 1 },
   'Set-Cookie': {

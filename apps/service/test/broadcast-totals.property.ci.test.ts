@@ -57,6 +57,15 @@ const queries = fc.record({
 
 const onAirEvents = arbitraryOnAirEvents(fc.integer({ min: -10, max: 200 }).map((step) => start + (step * hour) / 4))
 
+const coverageGaps = fc.array(
+  fc
+    .tuple(fc.integer({ min: -20, max: 200 }), fc.constantFrom(1, 10, 50, Infinity))
+    .map(([step, length]) => ({ from: start + step * 4_000_000, to: start + (step + length) * 4_000_000 })),
+  { maxLength: 4 },
+)
+const overlaps = ({ startedAt, startedWithin, endedAt, endedWithin }, gap): boolean =>
+  gap.to > Date.parse(startedAt ?? startedWithin.after ?? '1970') && gap.from < Date.parse(endedAt ?? endedWithin?.by ?? '9999')
+
 const readAllPages = async (handler: SummarizeBroadcastsHandler, options: BroadcastSummaryOptions): Promise<readonly BroadcastTotals[]> => {
   const page = await handler.execute(new SummarizeBroadcastsQuery(options))
   if (!('items' in page)) {
@@ -82,7 +91,8 @@ describe('the broadcast summary', () => {
       fc.asyncProperty(
         fc.array(fc.tuple(arbitraryLedgers, onAirEvents), { minLength: 1, maxLength: 3 }),
         fc.array(queries, { minLength: 5, maxLength: 5 }),
-        async (ledgers, summaryQueries) => {
+        coverageGaps,
+        async (ledgers, summaryQueries, gaps) => {
           using db = createReadModelFile(':memory:', roomIndexSchema)
           const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
           const rooms = ledgers.map(([facts, onAir], n) => ({
@@ -111,10 +121,13 @@ describe('the broadcast summary', () => {
                 roomId,
                 ...row,
                 hasWarnings: warnings.length > 0,
+                overlapsGap: gaps.some((gap) => overlaps(row, gap)),
                 onAir: spans?.map(({ account, from, to }) => ({ account, since: from, until: to ?? now })) ?? null,
               }
             }),
           )
+          const listMarks = (items) => items.map(({ roomId, life, overlapsGap }) => `${roomId} ${life} ${overlapsGap}`).toSorted()
+          expect(listMarks(reader.listBroadcasts({ limit: 500, gaps }).items)).toEqual(listMarks(rows))
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) =>
             finishCalculation(reader.sumBroadcasts(...query))
           const roomIndex = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
@@ -125,6 +138,7 @@ describe('the broadcast summary', () => {
               by,
               zone,
               minSeconds,
+              gaps,
               ...(owner && { owner }),
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { compareStrings, toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
+import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { TotalsOrder } from './totals/totals-order.js'
-import type { TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
+import type { GapOptions, TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
 import { calculateSeries } from './totals/series.js'
 import { createTopKSelector } from './top-k.js'
@@ -47,8 +47,8 @@ export const createBroadcastReader = (db: DatabaseSync) => {
    * Returns one page of matching broadcasts.
    * @param now The current time in Unix milliseconds, used to compute the duration of broadcasts that are still live.
    */
-  const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
-    const { limit, cursor, count, sort = '-startedAt', ...filter } = request
+  const listBroadcasts = (request: BroadcastFilter & GapOptions & PageRequest, now = Date.now()): PageResult<Broadcast> => {
+    const { limit, cursor, count, sort = '-startedAt', gaps = [], ...filter } = request
     const listName = `broadcasts:${sort}`
     const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, 3)
     if (cursor !== undefined && !after) {
@@ -101,8 +101,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const results = topItems.finish()
     const page = results.slice(0, limit)
     const end = page.at(-1)
+    const mergedGaps = mergeIntervals(gaps)
     return {
-      items: page.map((broadcast) => toBroadcastView(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now, range)),
+      items: page.map((broadcast) => toBroadcastView(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now, range, mergedGaps)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
       ...(count && { total }),
     }

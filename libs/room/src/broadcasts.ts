@@ -59,6 +59,11 @@ export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
   /** True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
   readonly includesIdleTime: boolean
   /**
+   * True if the broadcast may have been live during a coverage gap, other than a brief restart. It may then hide an owner change, or be two
+   * broadcasts with a break between them. A new gap does not change `recordedAt`.
+   */
+  readonly overlapsGap: boolean
+  /**
    * The part of `secondsAtLeast` that lies in the requested time range. Present only if the request specifies `from` or `to`.
    * @fraction
    */

@@ -21,3 +21,23 @@ export const mergeIntervals = (intervals: readonly Interval[]): readonly Interva
 /** Returns the milliseconds that the intervals cover, counting overlaps once. */
 export const getTotalCoveredMs = (intervals: readonly Interval[]): number =>
   mergeIntervals(intervals).reduce((total, { from, to }) => total + to - from, 0)
+
+/**
+ * Returns true if any of the intervals overlaps the period. A bound that is NaN is open.
+ * @param merged A result of `mergeIntervals`.
+ */
+export const overlapsAnyInterval = (merged: readonly Interval[], from: number, to: number): boolean => {
+  let low = 0
+  let high = merged.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (merged[middle]!.to <= from) {
+      low = middle + 1
+    } else if (merged[middle]!.from >= to) {
+      high = middle
+    } else {
+      return true
+    }
+  }
+  return false
+}

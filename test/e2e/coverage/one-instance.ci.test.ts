@@ -113,7 +113,7 @@ describe('a response whose period overlaps a gap', () => {
 
     for (const path of [...lists, '/v1/broadcasts/series?step=minute&']) {
       const { body } = await world.api('get', path + inside).expect('Ledger-Coverage-Gaps', '1')
-      expect(body.coverageGaps).toEqual({ count: 1, seconds: 20 })
+      expect(body.coverageGaps).toEqual({ count: 1, seconds: 20, briefRestarts: 0 })
       expect(await get(path + after)).not.toHaveProperty('coverageGaps')
     }
     for (const path of lists) {
@@ -144,7 +144,7 @@ describe('a response whose period overlaps a gap', () => {
     const unmarked = await get('/v1/rooms/hall/owners')
     await stopFor(90)
 
-    const marked = { ...unmarked, coverageGaps: { count: 1, seconds: expect.any(Number) } }
+    const marked = { ...unmarked, coverageGaps: { count: 1, seconds: expect.any(Number), briefRestarts: 0 } }
     expect([await get('/v1/rooms/hall/owners'), await get('/v1/rooms/hall/owners')]).toEqual([marked, marked])
   })
 

@@ -66,6 +66,7 @@ const emptyTotals = {
   ...zeroStatistics,
   stillOpen: 0,
   withOnAirWarnings: 0,
+  withGaps: 0,
   withoutStatistics: 0,
   uncertain: 0,
   withIdleTime: 0,

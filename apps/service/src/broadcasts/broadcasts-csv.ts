@@ -30,6 +30,7 @@ const columns: CsvColumns<Broadcast> = {
   onAirSeconds: ({ onAirSeconds }) => onAirSeconds,
   onAir: ({ onAir }) => onAir?.map(({ account, seconds }) => `${account}: ${seconds}`).join('; '),
   onAirWarnings: ({ onAirWarnings }) => onAirWarnings.join('; '),
+  overlapsGap: ({ overlapsGap }) => overlapsGap,
 }
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */

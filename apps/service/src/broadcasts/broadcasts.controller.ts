@@ -2,7 +2,9 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
+import { Coverage } from '#ledger/coverage'
 import { RequireScopes, RouteFlags, type AuthenticatedRequest } from '#platform'
+import { selectNotableGaps, type GapSpan } from '#room'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { nameCsvFile } from '../common/streaming/file-name.js'
@@ -23,6 +25,7 @@ export class BroadcastsController {
   constructor(
     private readonly queryBus: QueryBus,
     private readonly downloads: DownloadSender,
+    private readonly coverage: Coverage,
   ) {}
 
   @Get()
@@ -32,10 +35,11 @@ export class BroadcastsController {
       '`seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.',
   })
   async listBroadcasts(
-    @Query() { format, bom, ids, ...options }: ListBroadcastsDto,
+    @Query() { format, bom, ids, ...selection }: ListBroadcastsDto,
     @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
+    const options = { ...selection, gaps: this.listNotableGaps() }
     if (format === 'csv') {
       const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, { bom, ids })))
       return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcasts', options)))
@@ -50,10 +54,11 @@ export class BroadcastsController {
       "The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.",
   })
   async sumBroadcasts(
-    @Query() { format, bom, ids, ...options }: SummarizeBroadcastsDto,
+    @Query() { format, bom, ids, ...selection }: SummarizeBroadcastsDto,
     @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
+    const options = { ...selection, gaps: this.listNotableGaps() }
     if (format === 'csv') {
       const { items } = unwrapOrThrow(
         await this.queryBus.execute(new SummarizeBroadcastsQuery({ ...options, limit: options.limit ?? Infinity })),
@@ -72,5 +77,10 @@ export class BroadcastsController {
   })
   async getBroadcastSeries(@Query() options: GetBroadcastSeriesDto): Promise<BroadcastSeries> {
     return unwrapOrThrow(await this.queryBus.execute(new GetBroadcastSeriesQuery(options)))
+  }
+
+  /** A broadcast can extend beyond the requested range, so the gaps of all time count. */
+  private listNotableGaps(): readonly GapSpan[] {
+    return selectNotableGaps(this.coverage.findGaps({ from: -Infinity, to: Infinity }))
   }
 }

@@ -19,6 +19,7 @@ const listColumns = (by: TotalsGrouping): readonly (keyof BroadcastTotals)[] => 
   'withoutOnAir',
   'stillOpen',
   'withOnAirWarnings',
+  'withGaps',
 ]
 
 /** Yields a header line and one line per summary item. The columns have the names of the JSON fields. */

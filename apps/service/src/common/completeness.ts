@@ -10,7 +10,9 @@ export interface CompletenessMarks {
   /** The number of callbacks that this instance has acknowledged, but not recorded yet. */
   readonly inboxBacklog?: number | undefined
   /** The coverage gaps that overlap the period of the request. */
-  readonly coverageGaps?: { readonly count: number; readonly seconds: number } | undefined
+  readonly coverageGaps?: { readonly count: number; readonly seconds: number; readonly briefRestarts: number } | undefined
+  /** When coverage was first recorded, if the request names an earlier time. */
+  readonly coveredSince?: string | undefined
 }
 
 export const expiredBeforeHeader = 'Ledger-Expired-Before'

@@ -1,14 +1,14 @@
 import type { FastifyRequest } from 'fastify'
 import type { RoomLedger } from '#ledger'
-import { getTrailSpan, readLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
-import { selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
+import { getTrailEnd, getTrailSpan, readLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
+import { isBriefRestart, selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
 import { checkRoomId } from '../audit/validation.js'
 import type { CompletenessMarks } from '../common/completeness.js'
 import { readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
 
-interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps'> {
+interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps' | 'coveredSince'> {
   /** How many of the gaps are not worth mentioning to a person. */
-  readonly briefRestarts?: number
+  readonly negligibleGaps?: number
 }
 
 export interface CoverageMarkDeps {
@@ -27,23 +27,31 @@ export const findCoverageMarks = async (
     return {}
   }
   const query = request.query as RawQuery
-  const at = readQueryTime(query, 'at') ?? now()
-  let period: TimeSpan = toTimeSpan({ from: readQueryTime(query, 'from'), to: readQueryTime(query, 'to') })
+  const [from, to, requestedAt] = ['from', 'to', 'at'].map((name) => readQueryTime(query, name))
+  const at = requestedAt ?? now()
+  const { since } = coverage
+  const coveredSince = since !== null && (from ?? requestedAt ?? since) < since ? since : undefined
+  let period: TimeSpan = toTimeSpan({ from, to })
   // A room is read only if the ledger has any gap.
   if (coveragePeriod !== 'range' && coverage.findGaps(period).length > 0) {
     const roomId = (request.params as RawQuery)['roomId'] ?? query['roomId']
     if (typeof roomId !== 'string' || checkRoomId(roomId)) {
       return {}
     }
-    const readSpan = coveragePeriod === 'trail' ? getTrailSpan : readLookupSpan
-    period = await ledger.queryTimeline(roomId, async (timeline) => readSpan(timeline, at))
+    period = await ledger.queryTimeline(roomId, async (timeline) =>
+      coveragePeriod === 'trail'
+        ? getTrailSpan(timeline, requestedAt ?? getTrailEnd(timeline.room.life, at))
+        : readLookupSpan(timeline, at),
+    )
   }
   const gaps = coverage.findGaps(period)
   if (gaps.length === 0) {
-    return {}
+    return { coveredSince }
   }
+  const seconds = sumGapSeconds(gaps, { ...period, to: Math.min(period.to, Date.parse(now())) })
   return {
-    coverageGaps: { count: gaps.length, seconds: sumGapSeconds(gaps, { ...period, to: Math.min(period.to, Date.parse(now())) }) },
-    briefRestarts: gaps.length - selectNotableGaps(gaps, Date.parse(at)).length,
+    coveredSince,
+    coverageGaps: { count: gaps.length, seconds, briefRestarts: gaps.filter(isBriefRestart).length },
+    negligibleGaps: gaps.length - selectNotableGaps(gaps, Date.parse(at)).length,
   }
 }

@@ -52,17 +52,19 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     const isPoll = readQueryTime(query, 'recordedSince') !== null
     const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
-    const { coverageGaps, briefRestarts } = await findCoverageMarks(request, rules, deps)
+    const { coverageGaps, coveredSince, negligibleGaps } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({
       indexLag: read.getLag(),
       expiredBefore: findExpiredBefore(request, reply),
       inboxBacklog,
       coverageGaps,
+      coveredSince,
     })
     // Streamed responses bypass `onSend`.
     setExposedHeader(reply, expiredBeforeHeader, findExpiredBefore(request, reply))
     setExposedHeader(reply, 'Ledger-Coverage-Gaps', coverageGaps?.count.toString())
-    setExposedHeader(reply, 'Ledger-Brief-Restarts', briefRestarts?.toString())
+    setExposedHeader(reply, 'Ledger-Brief-Restarts', negligibleGaps?.toString())
+    setExposedHeader(reply, 'Ledger-Covered-Since', coveredSince)
   }
 
   const onSend: onSendHookHandler = (request, reply, payload, done) => {

@@ -1,4 +1,5 @@
 /** Adds each broadcast's duration and audience statistics to the summary totals. */
+import { overlapsAnyInterval } from '#room'
 import type { AccountPeriod, BroadcastColumns } from '../broadcast-columns.js'
 import {
   findTimeBucket,
@@ -24,7 +25,7 @@ const addSimpleBroadcasts = (
   table: TotalsTable,
   batch: Uint32Array,
 ): readonly number[] => {
-  const { by, owners, idleCause, starts, ends } = query
+  const { by, owners, idleCause, starts, ends, mergedGaps } = query
   const { room, leader, isShared, from, to, earliest, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
   const { viewers, giftsSent, giftCoins, giftSenders, likes, hasOnAirWarnings } = columns
   const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
@@ -36,7 +37,7 @@ const addSimpleBroadcasts = (
     if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesBroadcastFilters(columns, query, broadcast)) {
       continue
     }
-    if (hasOnAirWarnings[broadcast] === 1) {
+    if (hasOnAirWarnings[broadcast] === 1 || overlapsAnyInterval(mergedGaps, earliest[broadcast]!, latestEnd)) {
       remaining.push(broadcast)
       continue
     }
@@ -98,20 +99,31 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
     })
   }
   addStatistics(broadcasts, query, table, broadcast)
-  if (broadcasts.columns.hasOnAirWarnings[broadcast] === 1) {
-    // A co-host's time on air is as doubtful as the owner's.
-    addWarning(query, table, room[broadcast]!, isGroupedByOwner(by) ? [...periods, ...broadcasts.onAirOf(broadcast)] : periods)
-  }
+  addWarnings(broadcasts, query, table, broadcast, periods)
 }
 
-/** Counts one warning in each row that any of a broadcast's periods contributes to. */
-const addWarning = (query: TotalsQuery, table: TotalsTable, room: number, periods: readonly AccountPeriod[]): void => {
+/** Counts each of a broadcast's warnings once in every row that its time contributes to. */
+const addWarnings = (
+  { columns, onAirOf }: BroadcastColumns,
+  query: TotalsQuery,
+  table: TotalsTable,
+  broadcast: number,
+  openPeriods: readonly AccountPeriod[],
+): void => {
+  const hasOnAirWarnings = columns.hasOnAirWarnings[broadcast] === 1
+  const overlapsGap = overlapsAnyInterval(query.mergedGaps, columns.earliest[broadcast]!, columns.latest[broadcast]!)
+  if (!hasOnAirWarnings && !overlapsGap) {
+    return
+  }
+  // A co-host's time on air is as doubtful as the owner's.
+  const periods = isGroupedByOwner(query.by) ? [...openPeriods, ...onAirOf(broadcast)] : openPeriods
   const rows = new Set<number>()
   for (const period of periods.filter(({ account }) => matchesOwnerFilter(query, account))) {
-    forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, room, period.account)))
+    forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, columns.room[broadcast]!, period.account)))
   }
   for (const row of rows) {
-    table.add(row, totalsFieldOffsets.withOnAirWarnings, 1)
+    table.add(row, totalsFieldOffsets.withOnAirWarnings, Number(hasOnAirWarnings))
+    table.add(row, totalsFieldOffsets.withGaps, Number(overlapsGap))
   }
 }
 

@@ -53,6 +53,8 @@ export interface BroadcastTotals {
   readonly stillOpen: number
   /** The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
   readonly withOnAirWarnings: number
+  /** The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host. */
+  readonly withGaps: number
 }
 
 /**
@@ -145,5 +147,6 @@ const readTotals = (table: TotalsTable, row: number, by: TotalsGrouping): Omit<B
   withoutOnAir: table.get(row, totalsFieldOffsets.withoutOnAir),
   stillOpen: table.get(row, totalsFieldOffsets.stillOpen),
   withOnAirWarnings: table.get(row, totalsFieldOffsets.withOnAirWarnings),
+  withGaps: table.get(row, totalsFieldOffsets.withGaps),
   ...(isGroupedByOwner(by) && { distinctSeconds: table.get(row, totalsFieldOffsets.distinctMs) / 1000 }),
 })

@@ -1,4 +1,4 @@
-import { idleTimeoutCause } from '#room'
+import { idleTimeoutCause, mergeIntervals, type Interval } from '#room'
 import type { BroadcastColumns, AccountPeriod } from '../broadcast-columns.js'
 import type { AnyOf } from '../paging.js'
 
@@ -11,7 +11,12 @@ export interface TimeBucket {
   readonly to: number
 }
 
-export interface TotalsFilter {
+export interface GapOptions {
+  /** The coverage gaps that count for `overlapsGap` and `withGaps`. They are not indexed, because a gap can change without any event. */
+  readonly gaps?: readonly Interval[]
+}
+
+export interface TotalsFilter extends GapOptions {
   readonly owner?: AnyOf | undefined
   readonly roomId?: AnyOf | undefined
   /** Includes only broadcasts that are known to have lasted at least this many seconds. */
@@ -28,6 +33,7 @@ export interface TotalsQuery {
   /** Only broadcasts that are known to have lasted at least this long are included. */
   readonly minDurationMs: number
   readonly now: number
+  readonly mergedGaps: readonly Interval[]
   /** The bounds of the time buckets. They are in typed arrays because reading numbers from objects is slow. */
   readonly starts: Float64Array
   readonly ends: Float64Array
@@ -38,7 +44,7 @@ export const buildTotalsQuery = (
   by: TotalsGrouping,
   buckets: readonly TimeBucket[],
   now: number,
-  { owner, roomId, minSeconds = 0 }: TotalsFilter,
+  { owner, roomId, minSeconds = 0, gaps = [] }: TotalsFilter,
 ): TotalsQuery => ({
   by,
   owners: findStringIds(owner),
@@ -46,6 +52,7 @@ export const buildTotalsQuery = (
   idleCause: findStringId(idleTimeoutCause) ?? -1,
   minDurationMs: minSeconds * 1000,
   now,
+  mergedGaps: mergeIntervals(gaps),
   starts: Float64Array.from(buckets, ({ from }) => from),
   ends: Float64Array.from(buckets, ({ to }) => to),
 })

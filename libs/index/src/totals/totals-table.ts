@@ -19,8 +19,9 @@ export const totalsFieldOffsets = {
   stillOpen: 13,
   withOnAirWarnings: 14,
   distinctMs: 15,
+  withGaps: 16,
 } as const
-export const totalsRowWidth = 16
+export const totalsRowWidth = 17
 
 /**
  * The running totals of a summary, with one row per group. All rows are stored in one typed array, because a summary can have hundreds of

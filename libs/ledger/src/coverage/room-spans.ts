@@ -1,5 +1,5 @@
 // The periods in which a missed callback could change what the ledger says about one room.
-import { buildSegmentTimeline, findSegmentAt, type TimeSpan } from '#room'
+import { buildSegmentTimeline, findSegmentAt, type Life, type TimeSpan } from '#room'
 import type { RoomTimeline } from '../reading/timeline/room-timeline.js'
 
 /** Returns the period from the room's last fact up to and including `at`. */
@@ -11,10 +11,13 @@ export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline,
 }
 
 /**
- * Returns the period from the room's creation up to and including `at`. It has no start if the creation was not reported. A destroy does
- * not end it, because the room ID may have been used again.
+ * Returns the period from the room's first creation up to and including `end`. It has no start if the creation was not reported. The time
+ * between two lives belongs to it, because the room ID may have been used then.
  */
-export const getTrailSpan = ({ segments }: RoomTimeline, at: string): TimeSpan => {
+export const getTrailSpan = ({ segments }: RoomTimeline, end: string): TimeSpan => {
   const { firstFactType, firstFactAt } = segments[0]!
-  return { from: firstFactType === 'RoomCreated' ? Date.parse(firstFactAt!) : -Infinity, to: Date.parse(at) + 1 }
+  return { from: firstFactType === 'RoomCreated' ? Date.parse(firstFactAt!) : -Infinity, to: Date.parse(end) + 1 }
 }
+
+/** Returns when the whole trail ends: at the last destroy, or now if the room is live. An unreported destroy counts at its upper bound. */
+export const getTrailEnd = (latestLife: Life | undefined, now: string): string => latestLife?.destroyedAt ?? now

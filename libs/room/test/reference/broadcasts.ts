@@ -110,7 +110,7 @@ const createDateFormatter = (zone: string): ((time: number) => string) => {
 const dateFormatterByZone = new Map<string, (time: number) => string>()
 
 type Span = { account: string | null; since: number; until: number }
-type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null; hasWarnings?: boolean }
+type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null; hasWarnings?: boolean; overlapsGap?: boolean }
 type SummaryOptions = {
   by: string
   zone: string
@@ -253,5 +253,6 @@ export const referenceTotals = (
     withoutOnAir: [...counted].filter((row) => row.onAir === null).length,
     stillOpen: [...counted].filter(({ status }) => status === 'live').length,
     withOnAirWarnings: [...involved].filter(({ hasWarnings }) => hasWarnings).length,
+    withGaps: [...involved].filter(({ overlapsGap }) => overlapsGap).length,
   }))
 }

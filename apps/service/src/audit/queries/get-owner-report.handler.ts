@@ -13,7 +13,7 @@ import {
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
-import { Coverage, getTrailSpan, readLookupSpan } from '#ledger/coverage'
+import { Coverage, getTrailEnd, getTrailSpan, readLookupSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
 import { isImported, maxTimestamp, selectNotableGaps, type TimeSpan, type Life, type PointInTimeFilter } from '#room'
 import type { EventStore } from '#store'
@@ -110,7 +110,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter)
     room,
     trail,
     lookupSpan: await readLookupSpan(timeline, asOf.at ?? generatedAt),
-    trailSpan: getTrailSpan(timeline, generatedAt),
+    trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),

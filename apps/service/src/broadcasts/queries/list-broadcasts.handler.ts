@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { mapWithoutBlocking } from '#async'
-import type { MatchCount, RoomIndex, RoomOnAirPeriod } from '#index'
+import type { GapOptions, MatchCount, RoomIndex, RoomOnAirPeriod } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { AccountOwnership, Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -26,7 +26,7 @@ export interface ListedBroadcast extends Broadcast {
 
 export type BroadcastsPage = Page<ListedBroadcast> & MatchCount & IndexLag & RecordedUntil & FilterHint
 
-export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'>
+export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom' | 'ids'> & GapOptions
 
 export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiErrorResult> {
   constructor(readonly options: BroadcastListOptions) {

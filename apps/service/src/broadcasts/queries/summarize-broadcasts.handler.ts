@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import { isGroupedByDay, isGroupedByOwner, type BroadcastTotals, type RoomIndex } from '#index'
+import { isGroupedByDay, isGroupedByOwner, type BroadcastTotals, type GapOptions, type RoomIndex } from '#index'
 import type { Page } from '#ledger'
 import { maxVendorClockLeadMs } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
@@ -20,7 +20,7 @@ const maxDays = 1_100
 /** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
 
-export type BroadcastSummaryOptions = Omit<SummarizeBroadcastsDto, 'format' | 'bom' | 'ids'>
+export type BroadcastSummaryOptions = Omit<SummarizeBroadcastsDto, 'format' | 'bom' | 'ids'> & GapOptions
 
 export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorResult> {
   constructor(readonly options: BroadcastSummaryOptions) {

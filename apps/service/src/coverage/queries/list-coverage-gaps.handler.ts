@@ -1,14 +1,19 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
 import { Coverage, toTimeSpan } from '#ledger/coverage'
-import { isBriefRestart, toCoverageGap, type CoverageGap } from '#room'
+import { isBriefRestart, toCoverageGap, type CoverageGap, type GapSpan } from '#room'
 import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { ListCoverageGapsDto } from '../dto/list-coverage-gaps.dto.js'
 
-export interface CoveragePage extends Page<Omit<CoverageGap, 'cleanStop'>> {
+interface ListedCoverageGap extends Omit<CoverageGap, 'cleanStop'> {
+  /** Present for a clean restart of under a minute. */
+  readonly briefRestart?: true
+}
+
+export interface CoveragePage extends Page<ListedCoverageGap> {
   /** When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered. */
   readonly since: string | null
 }
@@ -43,8 +48,13 @@ export class ListCoverageGapsHandler implements IQueryHandler<ListCoverageGapsQu
     const last = gaps.length > limit ? gaps[limit - 1] : undefined
     return {
       since: this.coverage.since,
-      items: gaps.slice(0, limit).map(({ from, to, cause }) => toCoverageGap({ from, to, cause })),
+      items: gaps.slice(0, limit).map(presentGap),
       nextCursor: last ? encodeListCursor(last.from, last.cause) : null,
     }
   }
+}
+
+const presentGap = (gap: GapSpan): ListedCoverageGap => {
+  const { from, to, cause } = toCoverageGap(gap)
+  return { from, to, cause, ...(isBriefRestart(gap) && { briefRestart: true }) }
 }
