@@ -33,12 +33,18 @@ export type InstanceRun = {
   readonly cleanStop?: boolean | undefined
   /** When the instance was asked for a report that it has not made yet. */
   readonly askedAt?: number | undefined
+  /** When the instance was gone, according to an administrator. */
+  readonly goneAt?: number | undefined
+  /** Present if the vendor was the built-in sandbox, which starts and stops with the process. */
+  readonly withSandbox?: true | undefined
+  /** The times of the oldest and the newest valid signature that the run received, if there was one. Release 0.4.0 omits the field. */
+  readonly signedRange?: readonly number[] | undefined
 }
 
 export interface CoverageRecords {
   /** In the order in which they were first recorded. */
   readonly runs: readonly InstanceRun[]
-  /** The gaps that an instance observed directly: rejections and restores. */
+  /** The gaps that were observed or declared, rather than derived from the runs. */
   readonly observedGaps: readonly GapSpan[]
   /** The instances whose inboxes need no report, such as the reader's own. */
   readonly isLocal: (instance: string) => boolean
@@ -49,11 +55,12 @@ export interface CoverageRecords {
 /** Under a minute, because a gap begins at the last report. Not much less, because each report stays in the store. */
 export const reportIntervalMs = 50_000
 export const reportRequestTimeoutMs = 5_000
-const silentAfterMs = reportIntervalMs + 20_000
+export const silentAfterMs = reportIntervalMs + 20_000
 const goneAfterMs = 24 * 3_600_000
 /** A crash also loses the callbacks that were in flight. */
 const inFlightMs = 2_000
 const briefRestartMs = 60_000
+const observedCauses: readonly CoverageCause[] = ['not-arriving', 'declared', 'rejecting', 'restored']
 
 /** Returns the latest run of each instance. */
 export const selectLatestRuns = <Run extends InstanceRun>(runs: readonly Run[]): readonly Run[] => [
@@ -63,9 +70,13 @@ export const selectLatestRuns = <Run extends InstanceRun>(runs: readonly Run[]):
 /** Returns true if the run ended in a way that cannot have left a callback in the inbox. */
 export const hasStoppedDrained = (run: InstanceRun): boolean => run.cleanStop === true && run.waitingSince === undefined
 
-export const isInstanceGone = (run: InstanceRun, now: number): boolean => now >= run.until + goneAfterMs
+export const isInstanceGone = (run: InstanceRun, now: number): boolean => run.goneAt !== undefined || now >= run.until + goneAfterMs
 
-const isReporting = ({ cleanStop, until, askedAt = Infinity }: InstanceRun, now: number): boolean =>
+/** Whatever an administrator says, the instance may have accepted callbacks until its next report was overdue. */
+const findEndOfSilence = ({ until, goneAt = Infinity }: InstanceRun): number =>
+  Math.min(until + goneAfterMs, Math.max(goneAt, until + silentAfterMs))
+
+export const isReporting = ({ cleanStop, until, askedAt = Infinity }: InstanceRun, now: number): boolean =>
   cleanStop === undefined && now - until < silentAfterMs && now - askedAt < reportRequestTimeoutMs
 
 /** Returns true if the instance, given its latest run, may hold acknowledged callbacks that it is not about to record. */
@@ -75,29 +86,31 @@ export const isInstanceSilent = (run: InstanceRun, now: number): boolean =>
 /** Returns all gaps, oldest first. Gaps with different causes can overlap. */
 export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[] => {
   const { runs, observedGaps, isLocal, now } = records
-  const restored = mergeSpans(observedGaps.filter(({ cause }) => cause === 'restored'))
-  const rejecting = mergeSpans(observedGaps.filter(({ cause }) => cause === 'rejecting'))
+  const observed = observedCauses.flatMap((cause) => mergeSpans(observedGaps.filter((gap) => gap.cause === cause)))
+  const restored = observed.filter(({ cause }) => cause === 'restored')
   const silent = selectLatestRuns(runs)
     .filter((run) => !isLocal(run.instance) && isInstanceSilent(run, now))
     .map((run): GapSpan => ({
       from: run.waitingSince ?? run.until,
-      to: isInstanceGone(run, now) ? run.until + goneAfterMs : Infinity,
+      to: isInstanceGone(run, now) ? findEndOfSilence(run) : Infinity,
       cause: 'instance-silent',
     }))
   // A restore also loses the reports of its period, which does not mean that nothing was running.
   const notRunning = findUncoveredSpans([...listAcceptingSpans(records), ...restored])
-  return [...notRunning, ...restored, ...rejecting, ...mergeSpans(silent)].toSorted(
-    (a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'),
-  )
+  return [...notRunning, ...observed, ...mergeSpans(silent)].toSorted((a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'))
 }
 
 type CoveredSpan = TimeSpan & Pick<InstanceRun, 'cleanStop'>
 
 const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpan[] => {
-  const nextStarts = new Map<string, number>()
+  const nextRuns = new Map<string, InstanceRun>()
   return runs.toReversed().map((run) => {
-    const nextStart = nextStarts.get(run.instance) ?? Infinity
-    nextStarts.set(run.instance, run.startedAt)
+    const nextRun = nextRuns.get(run.instance)
+    const nextStart = nextRun?.startedAt ?? Infinity
+    nextRuns.set(run.instance, run)
+    if (run.withSandbox && nextRun?.withSandbox) {
+      return { from: Math.min(run.startedAt, nextStart), to: nextStart }
+    }
     if (nextStart === Infinity && isReporting(run, now)) {
       return { from: run.startedAt, to: Infinity }
     }

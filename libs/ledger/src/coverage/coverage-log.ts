@@ -1,14 +1,24 @@
 import { KeyedMutex } from '#async'
-import { findStartOfLoss, type GapSpan, type InstanceRun } from '#room'
+import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun } from '#room'
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../streams.js'
+import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
 
 export type ReportedRun = InstanceRun & {
   /** The last request for reports that the instance had read when it reported, as a revision of the `coverage` stream. */
   readonly seen: number
+  readonly evidence?: ArrivalEvidence | undefined
+  /** Only the proofs that no earlier report has. */
+  readonly proofs?: readonly string[] | undefined
 }
 
-type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince'>
+type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange' | 'evidence'>
+
+/** Release 0.4.0 drops a gap whose `cause` it does not know, so newer causes are stored as `rejecting`, with an `actualCause`. */
+type StoredGap = GapSpan & { readonly actualCause?: CoverageCause; readonly outage?: Omit<Outage, 'from' | 'to'> }
+
+const toStoredGap = (gap: GapSpan): StoredGap =>
+  gap.cause === 'not-arriving' || gap.cause === 'declared' ? { ...gap, cause: 'rejecting', actualCause: gap.cause } : gap
 
 /**
  * Reads the coverage records. The stream `coverage` has the rare ones, and is cached in full. The stream `instances` has the
@@ -20,6 +30,9 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   private readonly lastEvents = new Map<string, RecordedEvent>()
   private requests: { readonly revision: number; readonly at: number }[] = []
   private gaps: GapSpan[] = []
+  private storedOutages: readonly Outage[] = []
+  private readonly evidenceByInstance = new Map<string, ArrivalEvidence>()
+  private readonly proofs = new Set<string>()
 
   /** @param now Returns Unix milliseconds. */
   constructor(
@@ -35,6 +48,19 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 
   get observedGaps(): readonly GapSpan[] {
     return this.gaps
+  }
+
+  get outages(): readonly Outage[] {
+    return this.storedOutages
+  }
+
+  /** The evidence in the latest report of each instance. */
+  get evidence(): readonly ArrivalEvidence[] {
+    return [...this.evidenceByInstance.values()]
+  }
+
+  hasProof(proof: string): boolean {
+    return this.proofs.has(proof)
   }
 
   get lastRequest(): number {
@@ -77,6 +103,9 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     this.lastEvents.clear()
     this.requests = []
     this.gaps = []
+    this.storedOutages = []
+    this.evidenceByInstance.clear()
+    this.proofs.clear()
     this.apply([...records, ...heartbeats])
   }
 
@@ -96,28 +125,47 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   }
 
   private apply(events: readonly RecordedEvent[]): void {
+    const outageRecords: Outage[] = []
     for (const event of events) {
       const { stream, type, data, position, revision } = event
       const at = Date.parse(String(event.metadata['recordedAt']))
       this.lastEvents.set(stream, event)
       if (type === 'GapObserved') {
-        this.gaps.push(data as GapSpan)
+        const { from, to, cause, actualCause = cause, outage } = data as StoredGap
+        if (outage) {
+          outageRecords.push({ ...outage, from, to })
+        } else {
+          this.gaps.push({ from, to, cause: actualCause })
+        }
       } else if (type === 'ReportsRequested') {
         this.requests.push({ revision, at })
       } else if (type === 'RunReported') {
         const run = data as ReportedRun
         // Another instance can close a run as abandoned without having seen its newest heartbeat, which would then seem lost.
         const reportedUntil = run.cleanStop === false ? this.findRun(run.id)?.until : undefined
-        this.reports.set(run.id, { run: { ...run, until: Math.max(run.until, reportedUntil ?? -Infinity) }, position })
+        this.applyReport({ ...run, until: Math.max(run.until, reportedUntil ?? -Infinity) }, position)
       } else {
-        const { id, seen, waitingSince } = data as Heartbeat
+        const { id, seen, waitingSince, signedRange, evidence } = data as Heartbeat
         const previous = this.reports.get(id)
         if (previous && previous.position < position) {
-          this.reports.set(id, { run: { ...previous.run, until: at, seen, waitingSince }, position })
+          this.applyReport({ ...previous.run, until: at, seen, waitingSince, signedRange, evidence, goneAt: undefined }, position)
         } else if (previous?.run.cleanStop === false && previous.run.until < at) {
           this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
         }
       }
+    }
+    if (outageRecords.length > 0) {
+      this.storedOutages = mergeOutageRecords([...this.storedOutages, ...outageRecords])
+    }
+  }
+
+  private applyReport(run: ReportedRun, position: bigint): void {
+    this.reports.set(run.id, { run, position })
+    if (run.evidence) {
+      this.evidenceByInstance.set(run.instance, run.evidence)
+    }
+    for (const proof of run.proofs ?? []) {
+      this.proofs.add(proof)
     }
   }
 }
@@ -127,8 +175,10 @@ export class CoverageLog extends CoverageReader<EventStore> {
   /** Records the state of a run, as a heartbeat if the run only continues. */
   async recordRun({ askedAt: _askedAt, ...run }: ReportedRun): Promise<void> {
     const recorded = this.findRun(run.id)
-    if (recorded?.startedAt === run.startedAt && recorded.cleanStop === undefined && run.cleanStop === undefined) {
-      const heartbeat: Heartbeat = { id: run.id, seen: run.seen, waitingSince: run.waitingSince }
+    const continues = recorded?.startedAt === run.startedAt && recorded.cleanStop === undefined && run.cleanStop === undefined
+    if (continues && !run.proofs?.length) {
+      const { id, seen, waitingSince, signedRange, evidence } = run
+      const heartbeat: Heartbeat = { id, seen, waitingSince, signedRange, evidence }
       await this.append(heartbeatStream, 'RunContinued', heartbeat, run.until)
     } else {
       await this.append(coverageStream, 'RunReported', run)
@@ -136,7 +186,11 @@ export class CoverageLog extends CoverageReader<EventStore> {
   }
 
   async recordGap(gap: GapSpan): Promise<void> {
-    await this.append(coverageStream, 'GapObserved', gap)
+    await this.append(coverageStream, 'GapObserved', toStoredGap(gap))
+  }
+
+  async recordOutage({ from, to, ...outage }: Outage): Promise<void> {
+    await this.append(coverageStream, 'GapObserved', { ...toStoredGap({ from, to, cause: 'not-arriving' }), outage })
   }
 
   /** Records that the time from the last reports in this store until `to` was lost. Without reports, that time is unknown anyway. */

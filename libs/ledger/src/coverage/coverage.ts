@@ -1,10 +1,12 @@
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask } from '#async'
+import { KeyedMutex, PeriodicTask, withTimeout } from '#async'
 import {
   deriveCoverageGaps,
   isInstanceGone,
   isInstanceSilent,
+  isReporting,
   reportIntervalMs,
+  reportRequestTimeoutMs,
   toCoverageGap,
   type CoverageGap,
   type GapSpan,
@@ -13,7 +15,18 @@ import {
 } from '#room'
 import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
-import { findUndrainedInstances, listOtherInstances, toSilentInstance, type SilentInstance } from './other-instances.js'
+import {
+  findUndrainedInstances,
+  listOtherInstances,
+  recordGoneInstance,
+  selectSilentInstances,
+  toSilentInstance,
+  waitForReports,
+  type GoneRefusal,
+  type SilentInstance,
+  type SilentInstanceStatus,
+} from './other-instances.js'
+import { mergeEvidence, mergeOutageRecords, toOutageGaps, type ArrivalEvidence, type Outage } from './outage.js'
 import { RestoreDetector } from './restore-detector.js'
 import type { RunTracker } from './run-tracker.js'
 
@@ -40,10 +53,16 @@ export interface CoverageStatement {
 interface DerivedCoverage {
   readonly since: string | null
   readonly gaps: readonly GapSpan[]
-  /** The tracker's rejections that `gaps` includes. */
+  /** The rejections and outages that `gaps` includes. */
   readonly rejections: readonly GapSpan[]
+  readonly outages: readonly Outage[]
 }
 
+/** The outages, and the records that they were merged from. */
+type MergedOutages = Readonly<Record<'stored' | 'unreported' | 'all' | 'open', readonly Outage[]>>
+
+/** A time that is further in the future comes from a wrong clock. */
+export const maxClockSkewMs = 60_000
 const syncIntervalMs = 1_000
 /** Retention checks for silent instances before each batch, and asks them at most this often. */
 const freshReportMs = 10_000
@@ -54,7 +73,7 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
   to: to ? Date.parse(to) : Infinity,
 })
 
-/** Reports this instance's runs to the store, and says when the ledger as a whole could not receive callbacks. */
+/** Reports this instance's runs to the store, and says when the ledger as a whole may have missed callbacks. */
 export class Coverage {
   private readonly log: CoverageLog
   private readonly restoreDetector: RestoreDetector
@@ -64,6 +83,7 @@ export class Coverage {
   /** Other instances are judged as of this time, so that an outage of the store does not make them look silent. */
   private refreshedAt: number | undefined
   private cache: DerivedCoverage | undefined
+  private outageCache: MergedOutages | undefined
   private hasSyncFailed = false
 
   constructor(private readonly deps: CoverageDeps) {
@@ -132,6 +152,74 @@ export class Coverage {
     return this.derive().gaps.filter((gap) => gap.from < to && gap.to > from)
   }
 
+  /** The runs of all instances. Like the following members, it includes what this instance has not reported yet, and needs no store. */
+  get runs(): readonly InstanceRun[] {
+    return [...new Map([...this.log.runs, ...this.deps.tracker.takeSnapshot().runs].map((run) => [run.id, run])).values()]
+  }
+
+  /** The rejections, restores, and declared gaps. */
+  get observedGaps(): readonly GapSpan[] {
+    return [...this.log.observedGaps, ...this.deps.tracker.rejections]
+  }
+
+  get outages(): readonly Outage[] {
+    return this.mergeOutages().all
+  }
+
+  get openOutages(): readonly Outage[] {
+    return this.mergeOutages().open
+  }
+
+  get evidence(): ArrivalEvidence {
+    return mergeEvidence([...this.log.evidence, this.deps.tracker.arrival.state.evidence], this.deps.now() + maxClockSkewMs)
+  }
+
+  hasProof(proof: string): boolean {
+    return this.log.hasProof(proof) || this.deps.tracker.arrival.state.proofs.includes(proof)
+  }
+
+  /** True while an instance of release 0.4.0 shares the store. */
+  get hasOlderInstance(): boolean {
+    const now = this.deps.now()
+    return this.isShared && this.log.runs.some((run) => run.signedRange === undefined && isReporting(run, now))
+  }
+
+  /** The instances whose `instance-silent` gap continues. */
+  get silentInstances(): readonly SilentInstanceStatus[] {
+    const { log, refreshedAt } = this
+    return this.isShared && refreshedAt !== undefined ? selectSilentInstances(log, this.deps.tracker.instance, refreshedAt) : []
+  }
+
+  /**
+   * Records a gap that an administrator reported.
+   * @throws StoreUnavailableError
+   */
+  async declareGap(gap: GapSpan): Promise<void> {
+    await this.log.recordGap(gap)
+    await this.refresh()
+  }
+
+  /**
+   * Ends the gap of a silent instance, at `goneAt` or now.
+   * @throws StoreUnavailableError
+   */
+  async declareGone(id: string, goneAt?: number): Promise<GoneRefusal | undefined> {
+    if (id === this.deps.tracker.instance) {
+      return { refused: 'instance-reporting', id }
+    }
+    await waitForReports(this.log, this.deps.tracker.instance)
+    const refusal = await recordGoneInstance(this.log, id, goneAt)
+    await this.refresh()
+    return refusal
+  }
+
+  /** Gets a new report from the other instances. Without the store, their last reports have to do. */
+  async collectReports(): Promise<void> {
+    if (this.isShared) {
+      await withTimeout(reportRequestTimeoutMs, () => waitForReports(this.log, this.deps.tracker.instance)).catch(() => undefined)
+    }
+  }
+
   /** Returns other instances that may have a backlog. If their reports leave that open, it asks them, and waits up to 5 s. */
   async listSilentInstances(): Promise<readonly SilentInstance[]> {
     if (!this.isShared) {
@@ -167,25 +255,37 @@ export class Coverage {
     const intervalMs = tracker.rejections.length > 0 ? rejectionReportIntervalMs : reportIntervalMs
     const hasBacklogChanged = (reported.waitingSince === undefined) !== (tracker.waitingSince === undefined)
     const isRequested = reported.seen < this.log.lastRequest
-    return hasBacklogChanged || isRequested || reported.cleanStop !== run.cleanStop || Math.abs(run.until - reported.until) >= intervalMs
+    const hasOutageChanged = tracker.arrival.state.outages.length > 0
+    return (
+      hasOutageChanged ||
+      hasBacklogChanged ||
+      isRequested ||
+      reported.cleanStop !== run.cleanStop ||
+      Math.abs(run.until - reported.until) >= intervalMs
+    )
   }
 
   private async report(): Promise<void> {
     const { log } = this
     const { tracker, now } = this.deps
     const snapshot = tracker.takeSnapshot()
+    const { outages, evidence } = tracker.arrival.state
+    const proofs = tracker.arrival.state.proofs.filter((proof) => !log.hasProof(proof))
     const latestRun = snapshot.runs.at(-1)!
     // A new run asks whether the others are still there. If they are not, the time before its start is a gap.
     const asksOthers = this.isShared && !log.findRun(latestRun.id) && listOtherInstances(log, tracker.instance).length > 0
     const seen = asksOthers ? await log.requestReports() : log.lastRequest
 
-    // Rejections come first, so that the store never claims their time as covered.
+    // Gaps come first, so that the store never claims their time as covered.
+    for (const outage of outages) {
+      await log.recordOutage(outage)
+    }
     for (const rejection of snapshot.rejections) {
       await log.recordGap(rejection)
     }
     for (const run of snapshot.runs) {
       if (run === latestRun || log.findRun(run.id)?.cleanStop !== true) {
-        await log.recordRun({ ...run, seen, waitingSince: tracker.waitingSince })
+        await log.recordRun({ ...run, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
       }
     }
     // Closing the abandoned runs bounds the search for heartbeats at the next startup.
@@ -196,25 +296,38 @@ export class Coverage {
       }
     }
     await this.refresh()
+    tracker.arrival.forgetOutages(outages)
     await tracker.markReported(snapshot)
   }
 
   /** Only one process can use a SQLite file, so any other instance in it is a predecessor of this one. */
   private readonly isLocal = (instance: string): boolean => !this.isShared || instance === this.deps.tracker.instance
 
+  private mergeOutages(): MergedOutages {
+    const stored = this.log.outages
+    const unreported = this.deps.tracker.arrival.state.outages
+    if (this.outageCache?.stored !== stored || this.outageCache.unreported !== unreported) {
+      const all = mergeOutageRecords([...stored, ...unreported])
+      this.outageCache = { stored, unreported, all, open: all.filter(({ status }) => status === 'open') }
+    }
+    return this.outageCache
+  }
+
   private derive(): DerivedCoverage {
     if (this.refreshedAt === undefined) {
       throw new StoreUnavailableError('The coverage records have not been read yet')
     }
-    if (this.cache?.rejections !== this.deps.tracker.rejections) {
-      const { runs: ownRuns, rejections } = this.deps.tracker.takeSnapshot()
-      const runs = [...new Map<string, InstanceRun>([...this.log.runs, ...ownRuns].map((run) => [run.id, run])).values()]
-      const observedGaps = [...this.log.observedGaps, ...rejections]
+    const { outages } = this
+    const { rejections } = this.deps.tracker
+    if (this.cache?.rejections !== rejections || this.cache.outages !== outages) {
+      const { runs } = this
+      const observedGaps = [...this.observedGaps, ...toOutageGaps(outages)]
       const firstStart = runs.reduce((first, { startedAt }) => Math.min(first, startedAt), Infinity)
       this.cache = {
         since: runs.length === 0 ? null : new Date(firstStart).toISOString(),
         gaps: deriveCoverageGaps({ runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt }),
         rejections,
+        outages,
       }
     }
     return this.cache

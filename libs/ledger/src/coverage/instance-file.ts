@@ -1,8 +1,22 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldChecks, type GapSpan, type InstanceRun } from '#room'
+import { outageStatuses, type ArrivalEvidence, type Outage } from './outage.js'
+import type { SignedRefusal } from './signatures.js'
 
-const { arrayOf, isBoolean, isNumber, isString, objectWith, optional } = fieldChecks
+const { arrayOf, isBoolean, isNumber, isObject, isString, objectWith, oneOf, optional } = fieldChecks
+
+export interface ArrivalState {
+  evidence: ArrivalEvidence
+  /** Identifies the things that have been seen to work at least once, such as the probe or a mirror's URL. */
+  proofs: readonly string[]
+  /** Since when the vendor's configuration has had each of its current faults. */
+  faultsSince: Readonly<Record<string, number>>
+  /** The records that the store does not have yet. */
+  outages: readonly Outage[]
+  /** The refusals that have not been checked for replays yet. */
+  refusals: readonly SignedRefusal[]
+}
 
 /** The content of `DATA_DIR/instance.json`. */
 export interface InstanceState {
@@ -13,11 +27,19 @@ export interface InstanceState {
   rejections: readonly GapSpan[]
   /** The last report that the store took. A store that lacks it was restored. */
   lastReport?: Pick<InstanceRun, 'id' | 'until'> | undefined
+  arrival?: ArrivalState
 }
 
 const isUnixMs: fieldChecks.Check = (value) => typeof value === 'number' && !Number.isNaN(new Date(value).getTime())
+const isTimeByName: fieldChecks.Check = (value) => isObject(value) && Object.values(value).every(isUnixMs)
 
-export const heartbeatShape = { id: isString, seen: optional(isNumber), waitingSince: optional(isUnixMs) }
+export const heartbeatShape = {
+  id: isString,
+  seen: optional(isNumber),
+  waitingSince: optional(isUnixMs),
+  signedRange: optional(arrayOf(isUnixMs)),
+  evidence: optional(isTimeByName),
+}
 export const runShape = {
   ...heartbeatShape,
   instance: isString,
@@ -25,14 +47,27 @@ export const runShape = {
   startedAt: isUnixMs,
   until: isUnixMs,
   cleanStop: optional(isBoolean),
+  goneAt: optional(isUnixMs),
+  proofs: optional(arrayOf(isString)),
 }
-export const gapShape = { from: isUnixMs, to: isUnixMs, cause: isString }
+const spanShape = { from: isUnixMs, to: isUnixMs }
+const outageShape = { part: isString, problem: isString, detectedAt: isUnixMs, status: oneOf(...outageStatuses) }
+export const gapShape = { ...spanShape, cause: isString, outage: optional(objectWith(outageShape)) }
 
 const isInstanceState = objectWith({
   instance: isString,
   runs: arrayOf(objectWith(runShape)),
   rejections: arrayOf(objectWith(gapShape)),
   lastReport: optional(objectWith({ id: isString, until: isUnixMs })),
+  arrival: optional(
+    objectWith({
+      evidence: isTimeByName,
+      proofs: arrayOf(isString),
+      faultsSince: isTimeByName,
+      outages: arrayOf(objectWith({ ...spanShape, ...outageShape })),
+      refusals: arrayOf(objectWith({ ...spanShape, runId: isString, signedAt: isUnixMs })),
+    }),
+  ),
 })
 
 export const getInstancePath = (dataDir: string): string => join(dataDir, 'instance.json')

@@ -3,9 +3,11 @@ import { hostname, uptime } from 'node:os'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import { replaceFileAtomically } from '#audit'
-import { mergeSpans, type GapSpan, type InstanceRun } from '#room'
+import { mergeSpans, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
 import type { Inbox } from '../inbox/inbox.js'
+import { ArrivalNotes } from './arrival-notes.js'
 import { getInstancePath, readInstanceFile, type InstanceState } from './instance-file.js'
+import { SeenSignatures } from './signatures.js'
 
 export interface RunTrackerDeps {
   readonly dataDir: string
@@ -27,10 +29,13 @@ const createId = (): string => randomBytes(6).toString('hex')
 
 /** Tracks when this instance accepts callbacks. It uses a file in `DATA_DIR`, so it works without the store, and survives a crash. */
 export class RunTracker {
+  readonly arrival: ArrivalNotes
   private readonly state: InstanceState
+  private readonly signatures = new SeenSignatures()
   private readonly mutex = new KeyedMutex()
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
   private readonly steadyNow: () => number
+  private hasBuiltInSandbox = false
   private lastSteadyTime = 0
   private hasSaveFailed = false
   /** True if the clock was behind the previous run when this one began, as on a machine that has not set its clock yet. */
@@ -39,11 +44,18 @@ export class RunTracker {
   constructor(private readonly deps: RunTrackerDeps) {
     this.steadyNow = deps.steadyNow ?? (() => uptime() * 1000)
     this.state = readInstanceFile(deps.dataDir) ?? { instance: createId(), runs: [], rejections: [] }
+    this.state.arrival ??= { evidence: {}, proofs: [], faultsSince: {}, outages: [], refusals: [] }
+    this.arrival = new ArrivalNotes(this.state.arrival)
     this.updateOpenRun({ cleanStop: false })
   }
 
   get instance(): string {
     return this.state.instance
+  }
+
+  /** When the latest run began. */
+  get startedAt(): number {
+    return this.state.runs.at(-1)?.startedAt ?? this.deps.now()
   }
 
   get rejections(): readonly GapSpan[] {
@@ -57,8 +69,9 @@ export class RunTracker {
   }
 
   /** Call this when the port has opened. */
-  async open(): Promise<void> {
+  async open({ hasBuiltInSandbox = false } = {}): Promise<void> {
     if (!this.openRun) {
+      this.hasBuiltInSandbox = hasBuiltInSandbox
       this.beginRun()
       this.saveTask.start()
       await this.save()
@@ -74,11 +87,22 @@ export class RunTracker {
     }
   }
 
-  /** Notes that the instance cannot take an authentic callback at this moment. */
-  recordRejection(): void {
-    const now = this.deps.now()
-    const from = Math.max(now - rejectionLeadMs, Math.min(now, this.state.runs.at(-1)?.startedAt ?? now))
-    this.state.rejections = mergeSpans<GapSpan>([...this.state.rejections, { from, to: now + 1, cause: 'rejecting' }])
+  /** Notes that the instance could not take an authentic callback, by default at this moment. */
+  recordRejection(span = this.getRejectionSpan()): void {
+    this.state.rejections = mergeSpans<GapSpan>([...this.state.rejections, { ...span, cause: 'rejecting' }])
+  }
+
+  /** Notes a request with a valid signature. A refusal becomes a gap only once `CallbackArrival` has ruled out a replay. */
+  recordSignature(signedAt: number, { isRefused = false } = {}): void {
+    const run = this.openRun
+    if (!run || !this.signatures.add(signedAt)) {
+      return
+    }
+    const times = [...(run.signedRange ?? []), signedAt]
+    this.updateOpenRun({ signedRange: [Math.min(...times), Math.max(...times)] })
+    if (isRefused) {
+      this.arrival.noteRefusal({ ...this.getRejectionSpan(), runId: run.id, signedAt })
+    }
   }
 
   /** Returns the state as of now. */
@@ -126,11 +150,17 @@ export class RunTracker {
     return run?.cleanStop === undefined ? run : undefined
   }
 
+  private getRejectionSpan(): TimeSpan {
+    const now = this.deps.now()
+    return { from: Math.max(now - rejectionLeadMs, Math.min(now, this.startedAt)), to: now + 1 }
+  }
+
   private beginRun(): void {
     const now = this.deps.now()
     this.lastSteadyTime = this.steadyNow()
     this.isStartDoubtful = this.state.runs.some(({ until }) => until > now)
-    this.state.runs = [...this.state.runs, { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now }]
+    const run = { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now, signedRange: [] }
+    this.state.runs = [...this.state.runs, { ...run, withSandbox: this.hasBuiltInSandbox || undefined }]
   }
 
   private extendRun(): void {

@@ -1,0 +1,79 @@
+import type { Logger } from 'pino'
+import type { ArrivalNotes } from '../arrival-notes.js'
+import type { Coverage } from '../coverage.js'
+import { findLastEvidence, type OutageFinding } from '../outage.js'
+import { toProof } from './config-faults.js'
+
+export interface ProbeDeps {
+  readonly coverage: Coverage
+  readonly notes: ArrivalNotes
+  readonly publicUrl: string
+  /** Sends a test callback. Returns why it did not reach the service, or undefined if it did. */
+  readonly send: (signal: AbortSignal) => Promise<string | undefined>
+  readonly now: () => number
+  readonly logger: Logger
+}
+
+const quietMs = 60_000
+const retryMs = 15_000
+/** A busy service has no quiet minute before its first outage, so a probe that has never succeeded also runs under traffic. */
+const firstProbeMs = 300_000
+const failuresPerOutage = 2
+
+/** Tells a quiet period from a broken proxy, certificate, or DNS record, by sending a test callback through the public URL. */
+export class Probe {
+  private readonly proof: string
+  private attemptedAt: number
+  /** When the last failed probes were sent. */
+  private failures: readonly number[] = []
+  private lastFailureReason: string | undefined
+
+  constructor(private readonly deps: ProbeDeps) {
+    this.proof = toProof('probe', deps.publicUrl)
+    this.attemptedAt = deps.now()
+  }
+
+  async sendIfDue(signal: AbortSignal): Promise<void> {
+    const { notes, send, now, logger } = this.deps
+    if (!this.isDue) {
+      return
+    }
+    this.attemptedAt = now()
+    const reason = await send(signal)
+    if (signal.aborted) {
+      return
+    }
+    if (reason === undefined) {
+      notes.noteProof(this.proof)
+      notes.noteEvidence('path', now())
+    } else if (reason !== this.lastFailureReason) {
+      logger.warn({ reason }, `A test callback to PUBLIC_URL did not arrive (${reason}). Run: room-ledger doctor --callback`)
+    }
+    this.failures = reason === undefined ? [] : [...this.failures, this.attemptedAt].slice(-failuresPerOutage)
+    this.lastFailureReason = reason
+  }
+
+  findOutages(): readonly OutageFinding[] {
+    const from = this.workedAt
+    const isOutage = this.hasSucceeded && this.failures.filter((at) => at > from).length === failuresPerOutage
+    return isOutage ? [{ part: 'path', problem: 'unreachable', from, detectedAt: this.failures.at(-1)! }] : []
+  }
+
+  /** Some networks never let a machine reach its own public URL, so failures mean nothing before the first success. */
+  private get hasSucceeded(): boolean {
+    return this.deps.coverage.hasProof(this.proof)
+  }
+
+  private get workedAt(): number {
+    return findLastEvidence(this.deps.coverage.evidence, 'path')
+  }
+
+  private get isDue(): boolean {
+    const now = this.deps.now()
+    const waitedMs = Math.abs(now - this.attemptedAt)
+    if (now - this.workedAt < quietMs) {
+      return !this.hasSucceeded && waitedMs >= firstProbeMs
+    }
+    return waitedMs >= (this.hasSucceeded ? retryMs : quietMs)
+  }
+}
