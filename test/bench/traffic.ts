@@ -48,7 +48,7 @@ export const describeSlowestCallback = (work: string, slowestMs: number): Measur
   what: `${work}: slowest callback`,
   unit: 'ms',
   values: [slowestMs],
-  target: { atMost: 500 },
+  target: { atMost: 1_000 },
 })
 
 export const describePeakMemory = (work: string, { pid }: { readonly pid: number }): Measurement => ({

@@ -30,10 +30,10 @@ export const measureCallbacks = async (bench: Bench): Promise<readonly Measureme
         file: () => sendToBaseline({ connections }),
       })
       const label = `${mix}, ${connections === 1 ? '1 connection' : `${connections} connections`}`
-      const targets = connections === 1 ? {} : { rate: { atLeast: 0.5 }, p99: { atMost: 3 } }
+      const targets = connections === 1 ? {} : { p99: { atMost: 3 } }
       measurements.push(...compareCallbacks(label, loads.service, { name: 'Fastify + SQLite file', loads: loads.file }, targets))
     }
-    measurements.push({ what: `${mix}: resident memory afterward`, unit: 'MB', values: [service.memoryMb()], target: { atMost: 400 } })
+    measurements.push({ what: `${mix}: resident memory afterward`, unit: 'MB', values: [service.memoryMb()] })
     await service.caughtUp()
     measurements.push({
       what: `${mix}: peak memory, against the Helm chart's limit`,

@@ -1,16 +1,21 @@
+import assert from 'node:assert/strict'
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { activitySettings } from '../../support/activity.js'
-import { readCpuTimeMs } from '../../support/process-stats.js'
+import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
 import { getAgedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'
 import { isIdle } from '../idle.js'
 import type { Measurement } from '../measurement.js'
 import { interleaveRuns, type SlicedRun } from '../rounds.js'
-import { checkout } from '../service.js'
+import { checkout, type Service } from '../service.js'
+import { timeStartup } from './start.js'
 
-/** The baseline is the `--release` checkout, if given. The targets apply to version 0.3.0. */
+const noRegression = { atMost: 1.1 }
+
+/** The baseline is the `--release` checkout, if given. The targets apply to version 0.4.0. */
 export async function* measureReadModels(bench: Bench): AsyncGenerator<Measurement> {
   const ledger = await getAgedLedger(bench, bench.events / 10)
   yield* await compareBuilds(bench, (build) => measureRebuild(bench, build, ledger))
@@ -37,28 +42,51 @@ async function* measureRebuild(bench: Bench, build: string, ledger: { directory:
   const service = await bench.service(directory, activitySettings, build)
   const readCpuTimes = startCpuTimer(service.pid)
   let seconds = 0
+  let resumedAt: number | undefined
+  const readSeconds = (): number => seconds + (resumedAt === undefined ? 0 : (performance.now() - resumedAt) / 1000)
+  const secondsUntilTotals = waitForTotals(service).then(readSeconds)
   for (let isFinished = false; !isFinished;) {
     service.suspend()
     yield
     service.resume()
-    const startedAt = performance.now()
-    // Polling the service during the rebuild would add to its CPU time.
+    resumedAt = performance.now()
+    // Polling the health routes during the rebuild would add to its CPU time.
     isFinished = await isIdle(service.pid)
     if (isFinished) {
       await service.caughtUp()
     }
-    seconds += (performance.now() - startedAt) / 1000
+    seconds = readSeconds()
+    resumedAt = undefined
   }
   const cpuMs = readCpuTimes()
+  const totalsSeconds = await secondsUntilTotals
+  const peakMb = readPeakResidentMb(service.pid)
   await service.stop()
   const bytes = readdirSync(derived).reduce((sum, name) => sum + statSync(join(derived, name)).size, 0)
+  yield
+  const startupSeconds = await timeStartup(bench, directory, activitySettings, build)
   rmSync(directory, { recursive: true })
   const label = `rebuild of ${ledger.count.toLocaleString('en')} realistic events`
   return [
-    ...describeCpuTime(`${label}: CPU time`, cpuMs, 1, 0.5),
-    { what: `${label}: duration`, unit: 's', values: [seconds] },
-    { what: `${label}: size of \`derived/\``, unit: 'MB', values: [bytes / 2 ** 20], target: { atMost: 0.6 } },
+    ...describeCpuTime(`${label}: CPU time`, cpuMs, 1),
+    { what: `${label}: duration`, unit: 's', values: [seconds], target: noRegression },
+    { what: `${label}: time until totals are back`, unit: 's', values: [totalsSeconds], target: { atMost: 0.6 } },
+    { what: `${label}: peak memory`, unit: 'MB', values: [peakMb], target: noRegression },
+    { what: `${label}: the next startup`, unit: 's', values: [startupSeconds], target: noRegression },
+    { what: `${label}: size of \`derived/\``, unit: 'MB', values: [bytes / 2 ** 20], target: noRegression },
   ]
+}
+
+/** A summary responds with 503 while the room index is being rebuilt. */
+const waitForTotals = async (service: Service): Promise<void> => {
+  for (;;) {
+    const response = await service.get('/v1/broadcasts/summary?by=day&roomId=unused')
+    const body = await response.text()
+    if (response.status !== 503) {
+      return assert.ok(response.ok, body)
+    }
+    await delay(100)
+  }
 }
 
 async function* measureCallbacks(bench: Bench, build: string): SlicedRun<Measurement[]> {
@@ -77,8 +105,13 @@ async function* measureCallbacks(bench: Bench, build: string): SlicedRun<Measure
   }
   await service.caughtUp()
   const cpuMs = readCpuTimes()
+  const peakMb = readPeakResidentMb(service.pid)
   await service.stop()
-  return describeCpuTime(`callbacks to ${rooms.toLocaleString('en')} rooms: CPU time per callback`, cpuMs, count, 0.7)
+  const label = `callbacks to ${rooms.toLocaleString('en')} rooms`
+  return [
+    ...describeCpuTime(`${label}: CPU time per callback`, cpuMs, count),
+    { what: `${label}: peak memory`, unit: 'MB', values: [peakMb], target: noRegression },
+  ]
 }
 
 type CpuTimes = Readonly<Record<'main' | 'worker' | 'process', number>>
@@ -96,9 +129,9 @@ const startCpuTimer = (pid: number): (() => CpuTimes) => {
   }
 }
 
-const describeCpuTime = (label: string, { main, worker, process }: CpuTimes, count: number, atMost: number): Measurement[] => [
+const describeCpuTime = (label: string, { main, worker, process }: CpuTimes, count: number): Measurement[] => [
   { what: `${label}, main thread`, unit: 'ms', values: [main / count] },
   { what: `${label}, worker thread`, unit: 'ms', values: [worker / count] },
-  { what: `${label}, both threads`, unit: 'ms', values: [(main + worker) / count], target: { atMost } },
+  { what: `${label}, both threads`, unit: 'ms', values: [(main + worker) / count], target: noRegression },
   { what: `${label}, whole process`, unit: 'ms', values: [process / count] },
 ]
