@@ -31,6 +31,9 @@ const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 /** How often an idle projector checks whether `ReadModelWriter.refresh` is due. */
 const refreshIntervalMs = 1_000
 
+/** How often a projector checks whether `ProjectorOptions.buildAfter` has caught up. */
+const buildOrderIntervalMs = 20
+
 /** Applies events to the tables of a read-model database. */
 export interface ReadModelWriter {
   /** Applies the events and saves the last one as the checkpoint, in one transaction. */
@@ -62,14 +65,13 @@ export interface ProjectorOptions extends ReadModelFileOptions {
    * checkpoints, because a rewrite may leave none of the read model's own events at the end of the log.
    */
   readonly rewriteRecordStream?: string
-  /**
-   * Projectors that share this mutex take turns while they catch up. They then read each part of the log at about the same time, so a
-   * store that shares reads between subscribers parses each event only once.
-   */
-  readonly catchUpMutex?: KeyedMutex | undefined
+  /** A more urgent projector on the same thread. An empty file is built only after that projector has caught up, or has failed. */
+  readonly buildAfter?: Pick<Projector, 'status'>
   /** Called after each status change. */
   readonly onStatusChange?: () => void
 }
+
+const isCatchingUp = ({ caughtUp, failures }: ProjectorStatus): boolean => !caughtUp && failures === 0
 
 /** Returns the deletions, changes of settings, and rewrites that concern the matching streams. */
 const selectStreamChanges = (batch: LogBatch, isMatch: (stream: string) => boolean) => ({
@@ -92,7 +94,7 @@ export const openProjector = async (
   prefixes: readonly string[],
   createWriter: (db: DatabaseSync) => ReadModelWriter,
 ): Promise<Projector> => {
-  const { store, batchSize = 2_000, monitoredPrefixes = [], catchUpMutex, onStatusChange, logger } = options
+  const { store, batchSize = 2_000, monitoredPrefixes = [], buildAfter, onStatusChange, logger } = options
   const file = await openReadModelFile(options, schema)
   let writer = createWriter(file.db)
   let status: ProjectorStatus = {
@@ -191,7 +193,7 @@ export const openProjector = async (
     }
     const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
     for await (const batch of subscription) {
-      await (catchUpMutex && !batch.caughtUp ? catchUpMutex.runExclusive('', () => applyBatch(batch)) : applyBatch(batch))
+      await applyBatch(batch)
       if (signal.aborted) {
         return
       }
@@ -209,6 +211,9 @@ export const openProjector = async (
       try {
         if (needsReplacement) {
           replace()
+        }
+        while (status.position < 0n && buildAfter && isCatchingUp(buildAfter.status()) && !stopSignal.aborted) {
+          await pauseFor(buildOrderIntervalMs, stopSignal)
         }
         await consumeSubscription(AbortSignal.any([stopSignal, attempt.signal]))
       } catch (error) {

@@ -1,5 +1,4 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { KeyedMutex } from '#async'
 import { openIndexWriter } from '#index'
 import { createLocalTaskRunner, erasuresStream, merkleTreeStreams } from '#ledger'
 import { isRoomNotFound } from '#live-engine'
@@ -28,11 +27,8 @@ export const createProjectorFactory =
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
-    // On EventStoreDB, one projector can work while the other waits for the server.
-    const catchUpMutex = store.engine === 'sqlite' ? new KeyedMutex() : undefined
     const getOptions = (name: string) => ({
       ...getReadModelFileOptions(name, settings, store.raw, logger),
-      catchUpMutex,
       onStatusChange: () => onChange(name),
     })
     const indexOptions = {
@@ -42,7 +38,8 @@ export const createProjectorFactory =
       rewriteRecordStream: erasuresStream,
     }
     const roomIndex = cleanup.adopt(await openIndexWriter(indexOptions), (resource) => resource.stop())
-    const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams })
+    // Every list and total needs the room index, whereas only auditors wait for the audit tables.
+    const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams, buildAfter: roomIndex })
     cleanup.move()
     const runTask = createLocalTaskRunner(store) as (task: string, input: unknown) => Promise<unknown>
     return { projectors: { directory: roomIndex, audit: auditLog }, store, runTask }
