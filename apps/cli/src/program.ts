@@ -132,10 +132,13 @@ export const createProgram = (): Command => {
 
   program
     .command('restore')
-    .description('Restore a backup while the service is stopped. Existing data is moved aside. See docs/how-to/back-up-and-restore.md')
+    .description('Restore a backup while the service is stopped. No ledger is overwritten. See docs/how-to/back-up-and-restore.md')
     .argument('<directory>', 'a directory that "backup" wrote')
     .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')
     .option('--move-to <directory>', 'a new directory for the existing data (default: next to DATA_DIR)')
+    .option('--to <url>', 'on EventStoreDB, an empty server to restore to (default: EVENT_STORE_URL)')
+    .option('--to-prefix <prefix>', 'on EventStoreDB, an empty prefix to restore to (default: EVENT_STORE_PREFIX)')
+    .option('--dry-run', 'only verify the backup. The service can keep running')
     .action(lazy(async () => (await import('./backup/restore.js')).restoreLedger))
 
   program

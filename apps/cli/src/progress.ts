@@ -62,3 +62,7 @@ const startBar = (stream: NodeJS.WriteStream, name: string, unit: string, total:
   bar.start(total ?? 0, 0)
   return bar
 }
+
+/** Shows progress only on a terminal, for a command whose standard error a scheduler reports as a warning. */
+export const runWithTerminalProgress: ProgressRunner = (name, total, work) =>
+  process.stderr.isTTY ? createProgressReporter(process.stderr)(name, total, work) : work(() => undefined)

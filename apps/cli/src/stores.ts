@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
-import { createClock, type EventLog } from '#store'
+import { createClock, type EventLog, type EventStore } from '#store'
 import { createRoomLedger } from '#ledger'
 import { describeEventStore, type EventStoreSettings, type Settings } from '#platform/settings'
-import { openLedger, openLedgerFile } from '#ledger/open'
+import { openLedger, openLedgerFile, openStore, type OpenStoreOptions } from '#ledger/open'
 import { logger } from './logger.js'
 import { UserError } from './run-command.js'
 
@@ -48,4 +48,24 @@ export const checkStoreExists = (store: EventStoreSettings): string | undefined 
 export const readLedgerFile = async <Result>(path: string, read: (log: EventLog) => Promise<Result>): Promise<Result> => {
   const log = openLedgerFile(path)
   return read(log).finally(log.close)
+}
+
+const copyRetryForMs = 60_000
+
+/**
+ * Opens the source or the target of a long copy.
+ * @param name the option or setting that selects the store
+ * @throws UserError. An unresponsive server is reported within 15 seconds.
+ */
+export const openStoreForCopy = async (name: string, settings: EventStoreSettings, options: OpenStoreOptions = {}): Promise<EventStore> => {
+  try {
+    // Test the connection with the default timeout first, so that a wrong URL fails fast. The copy itself uses a longer timeout, because
+    // it may run unattended and should survive a server restart.
+    if (settings.kind === 'eventstoredb') {
+      await (await openStore(settings, { ...options, logger })).store.close()
+    }
+    return (await openStore(settings, { ...options, logger, retryForMs: copyRetryForMs })).store
+  } catch (error) {
+    throw new UserError(`${name} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
+  }
 }

@@ -18,6 +18,9 @@ export const retentionPausesStream = 'retentionPauses'
 /** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
 
+/** When each backup of a ledger on EventStoreDB began. */
+export const backupsStream = 'ledgerBackups'
+
 /** When each instance started and stopped, and the gaps that it observed. */
 export const coverageStream = 'coverage'
 /** The periodic reports of the running instances. The name has no dash, so EventStoreDB writes no category link for each. */

@@ -1,28 +1,9 @@
 import { existsSync, lchownSync, mkdirSync, readdirSync, statSync, writeFileSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
-import { createSettingsReader, parseEventStoreUrl, type Settings } from '#platform/settings'
 import { getErrorCode, UserError } from '../run-command.js'
-import { loadServeSettings, readEnv } from '../settings.js'
 
 /** Returns the paths of the files in a backup. The names do not depend on the settings, so a backup can be restored anywhere. */
 export const getBackupFiles = (directory: string) => ({ ledger: join(directory, 'room-ledger.db'), key: join(directory, 'audit-key.pem') })
-
-/**
- * Loads the settings, and returns them with the path of the SQLite ledger.
- * @throws UserError if the ledger is stored in EventStoreDB. This is checked first, because fixing other settings would not help.
- * @throws SettingsError
- */
-export const loadSqliteSettings = (command: 'backup' | 'restore'): { readonly settings: Settings; readonly ledgerPath: string } => {
-  const storeUrl = createSettingsReader(readEnv()).secret('EVENT_STORE_URL')
-  const settings = parseEventStoreUrl(storeUrl ?? '')?.kind === 'eventstoredb' ? undefined : loadServeSettings()
-  if (settings?.eventStore.kind === 'sqlite') {
-    return { settings, ledgerPath: settings.eventStore.path }
-  }
-  const options = command === 'backup' ? '--from esdb://… --to sqlite:FILE' : '--from sqlite:FILE --to esdb://…'
-  throw new UserError(
-    `${command} works only with SQLite. With EventStoreDB, run room-ledger migrate ${options}. See docs/how-to/back-up-and-restore.md`,
-  )
-}
 
 /** @throws UserError if the path exists and is not an empty directory */
 export const assertUnusedDirectory = (directory: string): void => {

@@ -1,18 +1,20 @@
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
-import { inspectAuditLog, readRegisteredSigningKeys } from '#audit'
-import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
+import { readRegisteredSigningKeys } from '#audit'
 import { writeLastBackupTime } from '#ledger/checklist'
+import { listUndrainedInstances } from '#ledger/restore'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
-import { ledgerStreamName, readFirstOwnEvent } from '#store'
-import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
+import { ledgerStreamName, readFirstOwnEvent, type EventLog } from '#store'
+import { syncDirectory } from '#store/sqlite'
 import { describeBacklog, tryReadBacklog } from '../local-inbox.js'
 import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
-import { checkStoreExists, readLedgerFile } from '../stores.js'
-import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
+import { loadServeSettings } from '../settings.js'
+import { readLedgerFile } from '../stores.js'
+import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
 import { addToSeries, deleteOldBackups, getDatedDirectory, parseKeepCount, removeInterruptedDatedBackups } from './backup-series.js'
-import { assertSpaceForCopy, measureLedgerFile } from './copy-space.js'
+import { openBackupSource, type BackupSource } from './backup-source.js'
+import { findCheckpointConflict } from './check-backup.js'
 import { getPartialCopyPath, lockBackup, removeInterruptedBackup } from './partial-backup.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
 
@@ -24,30 +26,23 @@ interface WrittenBackup {
 }
 
 /**
- * Runs `room-ledger backup`. It only reads the ledger, so the service can keep running.
+ * Runs `room-ledger backup`. The service can keep running.
  * @throws UserError
  */
 export const backUpLedger = async (directoryArgument: string, { keep }: { readonly keep?: string }): Promise<void> => {
   const keepCount = keep === undefined ? undefined : parseKeepCount(keep)
-  const { settings, ledgerPath: ledgerFile } = loadSqliteSettings('backup')
-  const storeProblem = checkStoreExists(settings.eventStore)
-  if (storeProblem) {
-    throw new UserError(storeProblem)
-  }
+  const settings = loadServeSettings()
+  await using source = await openBackupSource(settings)
   const directory = resolve(directoryArgument)
   const startedAt = new Date()
   // A callback that leaves the inbox during the copy is not in the backup either, so count them first.
   const backlog = tryReadBacklog(settings.dataDir)
   if (keepCount === undefined) {
-    await createBackup(settings, ledgerFile, directory)
+    await createBackup(settings, source, directory)
   } else {
-    await createDatedBackup(settings, ledgerFile, directory, keepCount)
+    await createDatedBackup(settings, source, directory, keepCount)
   }
-  try {
-    writeLastBackupTime(settings.dataDir, startedAt)
-  } catch (error) {
-    printError(`Warning: doctor and the metrics will not know of this backup, because DATA_DIR cannot be written (${getErrorCode(error)}).`)
-  }
+  await recordBackupTime(settings, source, startedAt)
   if (typeof backlog === 'string') {
     printError(`Warning: the backup may lack callbacks. ${backlog}`)
   } else if (backlog.waiting > 0) {
@@ -60,21 +55,42 @@ export const backUpLedger = async (directoryArgument: string, { keep }: { readon
   }
 }
 
-const createDatedBackup = async (settings: Settings, ledgerFile: string, parent: string, keepCount: number): Promise<void> => {
+const recordBackupTime = async ({ dataDir }: Settings, source: BackupSource, startedAt: Date): Promise<void> => {
+  await source
+    .announce?.(startedAt)
+    .catch((error: Error) => printError(`Warning: the other instances will not know of this backup: ${error.message}`))
+  try {
+    writeLastBackupTime(dataDir, startedAt)
+  } catch (error) {
+    if (!source.announce) {
+      printError(
+        `Warning: doctor and the metrics will not know of this backup, because DATA_DIR cannot be written (${getErrorCode(error)}).`,
+      )
+    }
+  }
+}
+
+const warnAboutOtherInboxes = async (backup: EventLog, dataDir: string, takenAt: number): Promise<void> => {
+  for (const { name, since } of await listUndrainedInstances(backup, dataDir, takenAt)) {
+    printError(`Warning: the backup may lack callbacks that have been waiting in the inbox of the instance ${name} since ${since}.`)
+  }
+}
+
+const createDatedBackup = async (settings: Settings, source: BackupSource, parent: string, keepCount: number): Promise<void> => {
   const problem = checkDirectoryWritable(parent)
   if (problem !== undefined) {
     throw new UserError(`No backup was written: ${problem}`)
   }
   if (mkdirSync(parent, { recursive: true }) !== undefined) {
-    transferDirectoryOwnership(parent, statSync(ledgerFile))
+    transferDirectoryOwnership(parent, source.owner)
   }
   // Two runs at once could prune each other's backups.
   using _lock = lockBackup(parent)
   removeInterruptedDatedBackups(parent)
   const directory = getDatedDirectory(parent, new Date())
-  const { ledgerId, isConsistent } = await createBackup(settings, ledgerFile, directory)
+  const { ledgerId, isConsistent } = await createBackup(settings, source, directory)
   const olderBackups = addToSeries(directory, ledgerId)
-  transferDirectoryOwnership(directory, statSync(ledgerFile))
+  transferDirectoryOwnership(directory, source.owner)
   syncDirectory(parent)
   if (isConsistent) {
     deleteOldBackups(olderBackups.slice(keepCount - 1))
@@ -84,13 +100,13 @@ const createDatedBackup = async (settings: Settings, ledgerFile: string, parent:
 }
 
 /** Leaves either a complete backup or nothing. */
-const createBackup = async (settings: Settings, ledgerFile: string, directory: string): Promise<WrittenBackup> => {
+const createBackup = async (settings: Settings, source: BackupSource, directory: string): Promise<WrittenBackup> => {
   const isNewDirectory = !existsSync(directory)
   removeInterruptedBackup(directory)
   createPrivateDirectory(directory)
   try {
-    const backup = await writeBackup(settings, ledgerFile, directory)
-    transferDirectoryOwnership(directory, statSync(ledgerFile))
+    const backup = await writeBackup(settings, source, directory)
+    transferDirectoryOwnership(directory, source.owner)
     print(`Backed up and verified ${formatCount(backup.eventCount, 'event')} and the signing key in ${directory}\n`)
     print('The backup contains personal data and the private key. Copy it to a safe place on another machine.\n')
     return backup
@@ -103,26 +119,30 @@ const createBackup = async (settings: Settings, ledgerFile: string, directory: s
   }
 }
 
-const writeBackup = async ({ dataDir, audit }: Settings, ledgerFile: string, directory: string): Promise<WrittenBackup> => {
+const writeBackup = async ({ dataDir, audit, eventStore }: Settings, source: BackupSource, directory: string): Promise<WrittenBackup> => {
   using _lock = lockBackup(directory)
-  assertSpaceForCopy(directory, measureLedgerFile(ledgerFile), dataDir, ledgerFile)
   const keyFile = audit.signingKeyFile
   const backup = getBackupFiles(directory)
   // Write to a temporary name and rename the file at the end, so that an interrupted backup cannot be mistaken for a complete backup.
   const partialCopy = getPartialCopyPath(directory)
-  const eventCount = await createVerifiedCopy(ledgerFile, partialCopy)
+  const takenAt = Date.now()
+  const eventCount = await source.copyTo(partialCopy)
   const inspection = await readLedgerFile(partialCopy, async (log) => {
     const keyProblem = checkSigningKey(keyFile, (await readRegisteredSigningKeys(log)).at(-1)?.verifier)
     if (keyProblem !== undefined) {
       throw new UserError(`AUDIT_SIGNING_KEY_FILE: ${keyFile} ${keyProblem}`)
     }
-    const { problem, lostCheckpoints } = await inspectAuditLog(log, merkleTreeStreams)
-    // A room that is half renamed or half emptied only seems to lack events. A restore finishes that rewrite.
-    const isConsistent = problem === undefined || (lostCheckpoints.length === 0 && (await listUnfinishedRewrites(log)).length > 0)
-    if (!isConsistent) {
+    const problem = await findCheckpointConflict(log)
+    if (problem !== undefined) {
       printError(`Warning: ${problem}.`)
     }
-    return { isConsistent, ledgerId: hash('sha256', `backup series ${(await readFirstOwnEvent(log, ledgerStreamName))?.id}`) }
+    if (eventStore.kind === 'eventstoredb') {
+      await warnAboutOtherInboxes(log, dataDir, takenAt)
+    }
+    return {
+      isConsistent: problem === undefined,
+      ledgerId: hash('sha256', `backup series ${(await readFirstOwnEvent(log, ledgerStreamName))?.id}`),
+    }
   })
   copySigningKey(keyFile, backup.key)
   renameSync(partialCopy, backup.ledger)

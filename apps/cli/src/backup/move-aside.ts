@@ -64,7 +64,7 @@ export const chooseOldDataDestination = (
  * @returns the directory, or undefined if there was nothing to move
  */
 export const moveDataAside = (
-  { dataDir, audit }: Pick<Settings, 'dataDir' | 'audit'>,
+  { dataDir, audit, eventStore }: Settings,
   ledgerFile: string,
   getDestination: () => string,
   isKeyReplaced: boolean,
@@ -83,7 +83,7 @@ export const moveDataAside = (
   ]
   const copiedPaths = moves.map(({ from }) => from).filter((path) => statSync(path).dev !== statSync(destination).dev)
   try {
-    assertSpaceForCopy(destination, measurePaths(copiedPaths), dataDir, ledgerFile)
+    assertSpaceForCopy(destination, measurePaths(copiedPaths), { dataDir, eventStore })
   } catch (error) {
     rmSync(join(destination, '.gitignore'))
     throw new UserError(`The existing data cannot be moved. ${(error as Error).message} Use --move-to to name another directory.`, {

@@ -5,7 +5,9 @@ import { carryOverDecisions } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import { createClock } from '#store'
 import { openLocalRewrites } from '../local-rewrites.js'
+import { UserError } from '../run-command.js'
 import { describeCarryOver } from './describe-carry-over.js'
+import { describeConnections } from './describe-connections.js'
 import { recordRestore } from './record-restore.js'
 import { openReplacedLedger } from './replaced-ledger.js'
 
@@ -23,6 +25,7 @@ export const prepareRestoredLedger = async (
     const deps = {
       store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
+      isShared: settings.eventStore.kind === 'eventstoredb',
       loadCursorEncoder: feed.getCursorEncoder,
       isCursorInLedger: async (cursor: string) => (await feed.locate(cursor)).ok,
       finishRewrites: async () => {
@@ -31,8 +34,11 @@ export const prepareRestoredLedger = async (
         await rewrites.erasures.waitForCompaction()
       },
     }
-    const description = await describeCarryOver(await carryOverDecisions(deps, replaced), store)
+    const report = await carryOverDecisions(deps, replaced)
+    const description = `${await describeCarryOver(report, store)}\n${await describeConnections(settings, store)}`
     return { description, restore: reason === undefined ? undefined : await recordRestore(settings, store, replaced, reason) }
+  } catch (error) {
+    throw new UserError(`Nothing was restored: ${(error as Error).message}`, { cause: error })
   } finally {
     await store.close()
   }

@@ -1,5 +1,6 @@
 import { createPublicKey } from 'node:crypto'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { canRegisterSigningKey, createNoteVerifier, getRotationFilePath, readKeyFile, type NoteVerifier } from '#audit'
 import { decodeText } from '#formats'
 
@@ -27,6 +28,7 @@ export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefine
 
 /** Copies a key file and its rotation file, if they exist. The copies are readable only by their owner, and replace any existing files. */
 export const copySigningKey = (from: string, to: string): void => {
+  mkdirSync(dirname(to), { recursive: true, mode: 0o700 })
   for (const [source, target] of [
     [from, to],
     [getRotationFilePath(from), getRotationFilePath(to)],

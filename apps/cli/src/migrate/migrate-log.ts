@@ -9,12 +9,16 @@ import {
 } from '#audit'
 import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
 import { isCoverageStream } from '#ledger/coverage'
+import { restoreProgressStream } from '#ledger/open'
 import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, ProgressRunner } from '../progress.js'
 import { UserError } from '../run-command.js'
 import { compareLogs, computeLogDigest } from './compare-logs.js'
 import { isProjectionOutput, type StreamSelector } from './select-streams.js'
+
+/** The target has events that are not the beginning of the source. */
+export class TargetMismatchError extends UserError {}
 
 /**
  * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a second
@@ -32,7 +36,7 @@ export const migrateLog = async (
   // A running service may keep writing to the source, so every pass stops at the same position.
   const end = await source.head()
   await source.syncRewrites?.()
-  const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream)
+  const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream) && stream !== restoreProgressStream
   const sourceLog = (after = -1n) => selectEvents(source.raw.readAll({ after }), isCopied, end)
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),
@@ -49,7 +53,7 @@ export const migrateLog = async (
     compareLogs(sourceLog(), targetLog(), advance),
   )
   if (!isPrefix) {
-    throw new UserError(
+    throw new TargetMismatchError(
       `The target contains ledger events that do not match the source, so it was not changed. ${difference} If an erasure or retention has changed the source since the last run, start again with an empty target.`,
     )
   }
@@ -135,7 +139,11 @@ const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent)
   return undefined
 }
 
-async function* selectEvents(events: AsyncIterable<RecordedEvent>, isWanted: StreamSelector, end?: bigint): AsyncGenerator<RecordedEvent> {
+export async function* selectEvents(
+  events: AsyncIterable<RecordedEvent>,
+  isWanted: StreamSelector,
+  end?: bigint,
+): AsyncGenerator<RecordedEvent> {
   for await (const event of events) {
     if (end !== undefined && event.position > end) {
       return

@@ -10,12 +10,10 @@ import {
   invalidEventStoreUrlMessage,
   type EventStoreSettings,
 } from '#platform/settings'
-import { openStore } from '#ledger/open'
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { createProgressReporter } from '../progress.js'
-import { logger } from '../logger.js'
 import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
-import { checkStoreExists } from '../stores.js'
+import { checkStoreExists, openStoreForCopy } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 import { selectStreamsToCopy } from './select-streams.js'
 
@@ -119,27 +117,12 @@ export const withStores = async <Result>(
   if (problem !== undefined) {
     throw new UserError(`--from ${problem}`)
   }
-  const source = await openStoreOption('--from', from)
+  const source = await openStoreForCopy('--from', from)
   try {
-    const target = await openStoreOption('--to', to)
+    const target = await openStoreForCopy('--to', to)
     return await work(source, target).finally(() => target.close())
   } finally {
     await source.close()
-  }
-}
-
-const copyRetryForMs = 60_000
-
-const openStoreOption = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
-  try {
-    // Test the connection with the default timeout first, so that a wrong URL fails fast. The copy itself uses a longer timeout, because
-    // it may run unattended and should survive a server restart.
-    if (settings.kind === 'eventstoredb') {
-      await (await openStore(settings, { logger })).store.close()
-    }
-    return (await openStore(settings, { logger, retryForMs: copyRetryForMs })).store
-  } catch (error) {
-    throw new UserError(`${option} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
   }
 }
 

@@ -1,5 +1,5 @@
 import { projectionStreamPrefixes } from '#ledger'
-import { isLedgerStream } from '#ledger/open'
+import { isLedgerStream, restoreProgressStream } from '#ledger/open'
 import type { EventStoreSettings } from '#platform/settings'
 import { getStreamPrefix } from '#store'
 
@@ -10,7 +10,7 @@ export const isProjectionOutput: StreamSelector = (stream) => projectionStreamPr
 
 const belongsToPrefixedLedger: StreamSelector = (stream) => {
   const name = /^[a-z\d]{1,32}\.(.+)$/s.exec(stream)?.[1]
-  return name !== undefined && (isLedgerStream(name) || isProjectionOutput(name) || name === 'writeCheck')
+  return name !== undefined && (isLedgerStream(name) || isProjectionOutput(name) || name === 'writeCheck' || name === restoreProgressStream)
 }
 
 /**

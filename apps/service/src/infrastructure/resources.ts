@@ -2,7 +2,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
 import type { LogTaskRunner } from '#ledger'
-import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, saveLastUsedPrefix } from '#ledger/open'
+import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, removeRestoreDirectory, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { type EventStore } from '#store'
@@ -51,6 +51,7 @@ export const openResources = async (
     // Earlier releases kept these files directly in DATA_DIR.
     moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
     removeReadModelFile(dataDir, 'projections')
+    removeRestoreDirectory(dataDir)
     await pauseRetentionIfRestored(opened, dataDir)
     const [readSide] = await Promise.all([
       startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' })),

@@ -1,3 +1,3 @@
 export { runChecklist } from './run-checklist.js'
 export { checkDiskSpace, measureDisks } from './disk-space.js'
-export { readLastBackupTime, writeLastBackupTime } from './last-backup.js'
+export { readLastBackupTime, shareLastBackupTime, writeLastBackupTime } from './last-backup.js'

@@ -1,19 +1,31 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { withTimeout } from '#async'
 import type { ChecklistItem, Settings } from '#platform/settings'
+import { createNonRoomEvent, isSharedStore, readLastOwnEvent, type EventLog, type EventStore } from '#store'
+import { backupsStream } from '../streams.js'
 
 const hourMs = 3_600_000
 /** A daily backup may be two hours late. The alert `RoomLedgerBackupOverdue` uses the same limit. */
 const maxAgeHours = 26
+const storeTimeoutMs = 1_000
 
-/** The time is in a file, because `backup` cannot write to the ledger of a running service. */
+/** The time is in a file, because `backup` cannot write to the SQLite ledger of a running service. */
 const getLastBackupFile = (dataDir: string): string => join(dataDir, 'last-backup')
 
 export const writeLastBackupTime = (dataDir: string, time: Date): void =>
   writeFileSync(getLastBackupFile(dataDir), `${time.toISOString()}\n`, { mode: 0o600 })
 
-/** Returns the Unix time in milliseconds at which the last verified backup began, or undefined if none is known. */
-export const readLastBackupTime = (dataDir: string): number | undefined => {
+/** Tells the instances on other machines. @throws StoreUnavailableError */
+export const shareLastBackupTime = async (store: EventStore, time: Date): Promise<void> => {
+  await store.append(
+    backupsStream,
+    [createNonRoomEvent('BackupVerified', { startedAt: time.toISOString() }, new Date().toISOString())],
+    'any',
+  )
+}
+
+const readLocalTime = (dataDir: string): number | undefined => {
   try {
     return Date.parse(readFileSync(getLastBackupFile(dataDir), 'utf8').trim()) || undefined
   } catch {
@@ -21,14 +33,23 @@ export const readLastBackupTime = (dataDir: string): number | undefined => {
   }
 }
 
-/** The service cannot see the backups of an EventStoreDB server. */
-export const checkLastBackup = ({ dataDir, eventStore }: Settings): readonly ChecklistItem[] => {
-  if (eventStore.kind !== 'sqlite') {
-    return []
-  }
+const readSharedTime = async (log: EventLog): Promise<number | undefined> => {
+  const event = await withTimeout(storeTimeoutMs, () => readLastOwnEvent(log, backupsStream).catch(() => undefined), {
+    fallback: undefined,
+  })
+  return event && Date.parse(String(event.data['startedAt']))
+}
+
+/** Returns the Unix time in milliseconds at which the last verified backup began, or undefined if none is known. Never rejects. */
+export const readLastBackupTime = async (dataDir: string, log?: EventLog): Promise<number | undefined> => {
+  const sharedTime = log && isSharedStore(log) ? await readSharedTime(log) : undefined
+  return Math.max(readLocalTime(dataDir) ?? 0, sharedTime ?? 0) || undefined
+}
+
+export const checkLastBackup = async ({ dataDir }: Settings, log?: EventLog): Promise<readonly ChecklistItem[]> => {
   const id = 'recent-backup'
   const remedy = 'Run room-ledger backup every day. See docs/how-to/back-up-and-restore.md'
-  const time = readLastBackupTime(dataDir)
+  const time = await readLastBackupTime(dataDir, log)
   if (time === undefined) {
     return [{ id, ok: false, detail: `No backup is known. ${remedy}` }]
   }

@@ -33,7 +33,8 @@ export class RestoreDetector {
     if (isReportLost || markedAt !== undefined || replacements > this.handledReplacements) {
       // The callbacks in the inbox have survived.
       const lostUntil = Math.min(markedAt ?? log.now(), tracker.waitingSince ?? Infinity)
-      const isRecordedByOther = isReportLost && log.observedGaps.some(({ cause, to }) => cause === 'restored' && to > reportedAt)
+      const isRecordedByOther =
+        isReportLost && markedAt === undefined && log.observedGaps.some(({ cause, to }) => cause === 'restored' && to > reportedAt)
       if (!isRecordedByOther) {
         await log.recordRestore(lostUntil)
         await log.refresh()

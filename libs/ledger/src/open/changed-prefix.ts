@@ -5,6 +5,7 @@ import type { EventStoreSettings, SettingProblem, Settings } from '#platform/set
 import { readLastSeenEvent, type EventReference } from './last-seen-event.js'
 import { describeLastUsedPrefix, getPrefixFilePath, readLastUsedPrefix } from './last-used-prefix.js'
 import { openStore } from './open-store.js'
+import { wasRestoredSinceLastRun } from './restore-progress.js'
 import { isLedgerStream } from './stream-formats.js'
 
 /**
@@ -18,6 +19,9 @@ export const detectWrongPrefix = async (
 ): Promise<SettingProblem | undefined> => {
   const lastPrefix = readLastUsedPrefix(dataDir)
   if (eventStore.kind !== 'eventstoredb' || lastPrefix === undefined || lastPrefix === (eventStore.prefix ?? '')) {
+    return undefined
+  }
+  if (await wasRestoredSinceLastRun(selectedLog, dataDir)) {
     return undefined
   }
   const lastSeen = readLastSeenEvent(dataDir)

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { readVisibleEventAt, type RecordedEvent } from '#store'
 import { pauseRetention } from '#ledger'
 import type { OpenedStore } from './open-store.js'
+import { wasRestoredSinceLastRun } from './restore-progress.js'
 
 export type EventReference = Pick<RecordedEvent, 'stream' | 'revision' | 'id' | 'position'>
 
@@ -36,7 +37,7 @@ export const pauseRetentionIfRestored = async ({ store, maskedEvents }: OpenedSt
     return
   }
   const event = await readVisibleEventAt(store.raw, lastSeen.stream, lastSeen.revision)
-  if (event !== 'hidden' && event?.id !== lastSeen.id) {
+  if (event !== 'hidden' && event?.id !== lastSeen.id && !(await wasRestoredSinceLastRun(store, dataDir))) {
     await pauseRetention(store, 'events-lost', () => new Date().toISOString(), `position ${lastSeen.position}`)
   }
 }

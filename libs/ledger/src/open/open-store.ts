@@ -11,6 +11,7 @@ import {
 } from '#store/projections'
 import { isFact } from '#room'
 import { findEventDefect } from './find-defect.js'
+import { assertRestoreFinished } from './restore-progress.js'
 import { stateStreams } from './stream-formats.js'
 
 export interface OpenedStore {
@@ -36,6 +37,8 @@ export interface OpenStoreOptions {
   readonly onWaiting?: ((message: string) => void) | undefined
   /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
   readonly waitsForHost?: boolean | undefined
+  /** Also opens a ledger that a restore has only partly written. */
+  readonly isRestoreTarget?: boolean
 }
 
 /**
@@ -49,6 +52,9 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
   const opened = await openAdapter(settings, options)
   try {
     await assertReleaseCanRead(opened.store)
+    if (settings.kind === 'eventstoredb' && !options.isRestoreTarget) {
+      await assertRestoreFinished(opened.store)
+    }
     return opened
   } catch (error) {
     await opened.store.close()

@@ -11,6 +11,7 @@ import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
 import {
   accessEventType,
   accessLogStream,
+  backupsStream,
   coverageStream,
   heartbeatStream,
   keptCallbackStreamPrefix,
@@ -148,6 +149,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     retentionBatches: unaudited({ RetentionBatchFinished: ofErasure }),
     [coverageStream]: unaudited({ RunReported: runShape, GapObserved: gapShape, ReportsRequested: {} }),
     [heartbeatStream]: unaudited({ RunContinued: heartbeatShape }),
+    [backupsStream]: unaudited({ BackupVerified: { startedAt: isTime } }),
     imports: unaudited({ CallbacksImported: {} }),
     drift: unaudited({
       DriftHeld: { missing: isNumber, looked: isNumber, roomIds: arrayOf(isString) },
@@ -173,7 +175,14 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
 export const nonRoomStreams: readonly string[] = [...streamFormats.keys(), 'rewrittenEvents']
 
 /** These streams can be long, and the ledger's state depends on their last events at most. */
-const historyStreams: readonly string[] = [accessLogStream, checkpointStreamName, heartbeatStream, 'imports', 'projectionDeployments']
+const historyStreams: readonly string[] = [
+  accessLogStream,
+  backupsStream,
+  checkpointStreamName,
+  heartbeatStream,
+  'imports',
+  'projectionDeployments',
+]
 
 /** The streams that hold the ledger's own state, such as its erasures, legal holds, keys, and webhooks. */
 export const stateStreams = nonRoomStreams.filter((name) => !name.endsWith('-') && !historyStreams.includes(name))
@@ -182,3 +191,7 @@ export const stateStreams = nonRoomStreams.filter((name) => !name.endsWith('-') 
 export const ledgerStreams: readonly string[] = [...perRoomStreamPrefixes, ...nonRoomStreams]
 
 export const isLedgerStream = (stream: string): boolean => ledgerStreams.includes(getStreamPrefix(stream))
+
+/** A backup of a server leaves out other applications, and the streams that are true only of that server. */
+export const isBackedUpStream = (stream: string): boolean =>
+  isLedgerStream(stream) && stream !== 'projectionDeployments' && stream !== backupsStream

@@ -7,12 +7,15 @@ import { toPages } from '../stored-events/stream-pages.js'
 import { compareLedgers } from './compare-ledgers.js'
 import { copyErasedEvents, readAtPosition, recordCopiedEvents, type RestoredLedger } from './copy-erased-events.js'
 import { readLaterDecisions, singleUseStreamPrefixes, toCarriedEvent } from './decisions.js'
+import { recordLostPeriod } from './instances.js'
 import { haveSameErasureNumbers, planLaterErasures, type LaterErasure } from './later-erasures.js'
 
 interface CarryOverDeps extends RestoredLedger {
   /** Finishes the erasures and retention batches in the store's journal, and removes their data from its file. */
   readonly finishRewrites: () => Promise<void>
   readonly isCursorInLedger: (cursor: string) => Promise<boolean>
+  /** True if several instances can use the restored ledger. */
+  readonly isShared: boolean
 }
 
 interface ReplacedLedger {
@@ -45,6 +48,9 @@ export const carryOverDecisions = async (deps: CarryOverDeps, replaced: Replaced
   // The backup may have been taken while a room was half renamed or half emptied.
   await deps.finishRewrites()
   const report = replaced ? await carryOverFrom(deps, replaced, backupEnd) : nothingCarried
+  if (deps.isShared) {
+    await recordLostPeriod(store, report.isComplete ? replaced?.log : undefined)
+  }
   // A pause includes the mark.
   await (report.isComplete ? markRestored(store, stamp.now) : pauseRetention(store, 'restored', stamp.now))
   return report
@@ -67,7 +73,7 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
 
   // 3. Repeat the decisions in their original order, so that a later hold does not block an earlier erasure.
   await appendDecisions(deps, decisions, erasures)
-  const { usedKeys, hasAllKeys } = await appendSingleUseEvents(store, log, sharedUpTo)
+  const { usedKeys, hasAllKeys } = await appendSingleUseEvents(store, log, sharedUpTo.replaced)
 
   // 4. Prove the copied changes, and remove the old content from the file.
   await recordCopiedEvents(deps, copiedPositions, new Set(erasures.map(({ erasureId }) => erasureId)))
@@ -77,7 +83,7 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
   }
 
   // A ledger that was begun from scratch, or an older copy of the backup, does not know what was decided after the backup.
-  const isSuccessor = sharedUpTo >= backupEnd || (sharedUpTo >= 0n && (await log.head()) > sharedUpTo)
+  const isSuccessor = sharedUpTo.backup >= backupEnd || (sharedUpTo.backup >= 0n && (await log.head()) > sharedUpTo.replaced)
   return {
     isComplete: isSuccessor && replaced.isComplete && hasAllDecisions && comparison.isComplete && hasAllKeys,
     decisions,

@@ -2,18 +2,25 @@ import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream, toMerkleLeaf } from '#audit'
 import { emptiedEventType, getRoomIdOfStream } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
+import { isBackedUpStream } from '../open/stream-formats.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
 import { listEventFields } from '../stored-events/event-fields.js'
 import { bookkeepingStreams, erasuresStream, expiredRoomStreamPrefix, merkleTreeStreams } from '../streams.js'
 
-/** How a backup differs from the ledger that it replaces. Both are SQLite logs, so their shared events have the same positions. */
+/** The positions of one event in both logs. They differ if either log was copied from EventStoreDB. */
+export interface SharedPosition {
+  readonly backup: bigint
+  readonly replaced: bigint
+}
+
+/** How a backup differs from the ledger that it replaces. */
 export interface LedgerComparison {
   /** False if damage ended the comparison early. */
   isComplete: boolean
-  /** The position of the last shared event, or -1n if there is none. */
-  sharedUpTo: bigint
+  /** The position of the last shared event, or -1n in both logs if there is none. */
+  sharedUpTo: SharedPosition
   /** The positions of the shared events that later erasures have changed, by their stream in the backup. */
-  readonly erasedPositions: Map<string, bigint[]>
+  readonly erasedPositions: Map<string, SharedPosition[]>
   /** The accounts behind the aliases in those events. They must never be printed. */
   readonly accountsByAlias: Map<string, string>
   /** The streams in which the backup has events that later erasures never saw, as when an earlier restore is undone. */
@@ -24,7 +31,7 @@ export interface LedgerComparison {
 
 const createEmptyComparison = (): LedgerComparison => ({
   isComplete: false,
-  sharedUpTo: -1n,
+  sharedUpTo: { backup: -1n, replaced: -1n },
   erasedPositions: new Map(),
   accountsByAlias: new Map(),
   unsharedStreams: new Set(),
@@ -47,7 +54,7 @@ const listAccounts = (event: RecordedEvent): readonly string[] =>
 
 const addErasedEvent = ({ erasedPositions, accountsByAlias }: LedgerComparison, original: RecordedEvent, current: RecordedEvent): void => {
   const positions = erasedPositions.get(original.stream) ?? []
-  positions.push(original.position)
+  positions.push({ backup: original.position, replaced: current.position })
   erasedPositions.set(original.stream, positions)
 
   const [accounts, aliases] = [listAccounts(original), listAccounts(current)]
@@ -74,6 +81,14 @@ const addRewrittenEvent = (comparison: LedgerComparison, original: RecordedEvent
 const mayNameAccount = (event: RecordedEvent): boolean =>
   isAuditedStream(merkleTreeStreams, event.stream) && event.stream !== erasuresStream && getRedactedEventHashes(event).length === 0
 
+async function* readBackedUpEvents(log: EventLog): AsyncGenerator<RecordedEvent> {
+  for await (const event of log.raw.readAll()) {
+    if (isBackedUpStream(event.stream)) {
+      yield event
+    }
+  }
+}
+
 /**
  * Reads both logs side by side.
  * @param laterJobIds The erasures and retention batches that the backup lacks.
@@ -85,17 +100,23 @@ export const compareLedgers = async (
   laterJobIds: ReadonlySet<unknown>,
 ): Promise<LedgerComparison> => {
   const comparison = createEmptyComparison()
-  const currentEvents = replaced.raw.readAll()[Symbol.asyncIterator]()
-  for await (const original of backup.raw.readAll()) {
-    const next = await currentEvents.next().catch(() => undefined)
+  const currentEvents = readBackedUpEvents(replaced)
+  let next: IteratorResult<RecordedEvent> | undefined
+  for await (const original of readBackedUpEvents(backup)) {
+    next ??= await currentEvents.next().catch(() => undefined)
     if (!next) {
       return comparison
     }
+    // The logs may meet again, because a scavenge removes events from the middle.
     if (next.done || !isSameEvent(original, next.value)) {
-      break
+      if (mayNameAccount(original)) {
+        comparison.unsharedStreams.add(original.stream)
+      }
+      continue
     }
     const current = next.value
-    comparison.sharedUpTo = original.position
+    next = undefined
+    comparison.sharedUpTo = { backup: original.position, replaced: current.position }
     if (laterJobIds.has(getErasureId(current)) && !original.stream.startsWith(expiredRoomStreamPrefix)) {
       addRewrittenEvent(comparison, original, current)
     } else if (
@@ -104,11 +125,6 @@ export const compareLedgers = async (
       !isDeepStrictEqual(original.data, current.data)
     ) {
       addErasedEvent(comparison, original, current)
-    }
-  }
-  for await (const event of backup.raw.readAll({ after: comparison.sharedUpTo })) {
-    if (mayNameAccount(event)) {
-      comparison.unsharedStreams.add(event.stream)
     }
   }
   return { ...comparison, isComplete: true }

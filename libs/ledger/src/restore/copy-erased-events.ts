@@ -5,7 +5,7 @@ import type { EnvelopeContext } from '../envelope.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
 import { ErasureRecorder, getErasureId } from '../rewrite/erasure-recorder.js'
 import { readStoredEvents, toPages } from '../stored-events/stream-pages.js'
-import type { LedgerComparison } from './compare-ledgers.js'
+import type { LedgerComparison, SharedPosition } from './compare-ledgers.js'
 
 export interface RestoredLedger {
   /** A copy of the backup that no other process has open. It includes foreign events. */
@@ -17,9 +17,13 @@ export interface RestoredLedger {
 export const readAtPosition = async (log: EventLog, position: bigint): Promise<RecordedEvent> =>
   (await Array.fromAsync(log.raw.readAll({ after: position - 1n, limit: 1 })))[0]!
 
-async function* readReplacements(store: EventLog, replaced: EventLog, positions: readonly bigint[]): AsyncGenerator<EventReplacement> {
+async function* readReplacements(
+  store: EventLog,
+  replaced: EventLog,
+  positions: readonly SharedPosition[],
+): AsyncGenerator<EventReplacement> {
   for (const position of positions) {
-    yield { before: await readAtPosition(store, position), after: await readAtPosition(replaced, position) }
+    yield { before: await readAtPosition(store, position.backup), after: await readAtPosition(replaced, position.replaced) }
   }
 }
 
@@ -45,7 +49,7 @@ export const copyErasedEvents = async (
       await store.rewrite(page)
     }
   }
-  return streams.flatMap(([, positions]) => positions)
+  return streams.flatMap(([, positions]) => positions.map(({ backup }) => backup))
 }
 
 /**

@@ -4,8 +4,11 @@ import { rmSync } from 'node:fs'
 export const getStagedRestorePath = (storePath: string): string => `${storePath}-restoring`
 
 /** Deletes the temporary copy made by `room-ledger restore`, and its companion files. The caller must hold the store's lock. */
-export const removeStagedRestore = (storePath: string): void => {
+export const removeStagedRestore = (storePath: string): void => removeStoreFiles(getStagedRestorePath(storePath))
+
+/** Deletes a temporary store and its companion files. */
+export const removeStoreFiles = (path: string): void => {
   for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock', '-new']) {
-    rmSync(getStagedRestorePath(storePath) + suffix, { force: true })
+    rmSync(path + suffix, { force: true })
   }
 }

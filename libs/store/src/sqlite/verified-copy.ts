@@ -13,19 +13,28 @@ import { initialFormatVersion } from './schema.js'
  * @returns The number of events in the copy.
  * @throws UnusableStoreFileError if the source is not an intact store. The incomplete copy is left for the caller to delete.
  */
-export const createVerifiedCopy = async (from: string, to: string): Promise<number> => {
+export const createVerifiedCopy = (from: string, to: string): Promise<number> =>
+  verify(from, async () => {
+    await createCompactedCopy(from, to, new AbortController().signal)
+    return to
+  })
+
+/** Makes the same checks as `createVerifiedCopy`, without a copy. */
+export const verifyStoreFile = (path: string): Promise<number> => verify(path, async () => path)
+
+const verify = async (from: string, takeSnapshot: () => Promise<string>): Promise<number> => {
   const format = readStoreFormat(from)
   if (format === 'absent') {
     throw createDamagedFileError(from, 'it is missing or empty')
   }
   // Read the last acknowledged position before copying, so that a complete copy is guaranteed to include that event.
   const head = readLastPositionFile(from)
-  await createCompactedCopy(from, to, new AbortController().signal)
-  const corruption = checkIntegrity({ path: to, lacksChecksums: format < initialFormatVersion })
+  const path = await takeSnapshot()
+  const corruption = checkIntegrity({ path, lacksChecksums: format < initialFormatVersion })
   if (corruption !== undefined) {
     throw createDamagedFileError(from, corruption)
   }
-  using db = new DatabaseSync(to, { readOnly: true })
+  using db = new DatabaseSync(path, { readOnly: true })
   const count = Number(db.prepare('SELECT coalesce(max(position), 0) AS count FROM events').get()?.['count'])
   if (typeof head === 'object' && count < head.position) {
     throw createDamagedFileError(from, `it ends at position ${count}, but events up to ${head.position} were acknowledged`)

@@ -1,0 +1,70 @@
+import { readLedgerIdentity } from '#ledger'
+import { isBackedUpStream } from '#ledger/open'
+import { findRunningInstances, readLatestRuns } from '#ledger/restore'
+import type { Settings } from '#platform/settings'
+import type { EventStore } from '#store'
+import { printError, UserError } from '../run-command.js'
+import { openStoreForCopy } from '../stores.js'
+import { downloadLedger } from './download-ledger.js'
+
+/** The state in which a restore has read the configured ledger on EventStoreDB. */
+export interface ReplacedState {
+  readonly position: bigint
+  /** The ID of each instance's last run. */
+  readonly runIds: readonly string[]
+}
+
+/**
+ * Copies the configured ledger to a SQLite file, from which its decisions are carried over.
+ * @returns undefined, without a file, if the ledger cannot be opened or does not exist
+ * @throws UserError
+ */
+export const downloadReplacedLedger = async (settings: Settings, path: string): Promise<ReplacedState | undefined> => {
+  const server = await openStoreForCopy('EVENT_STORE_URL', settings.eventStore).catch((error: Error) => {
+    printError(`Warning: no decisions can be carried over from ${error.message}`)
+    return undefined
+  })
+  if (!server) {
+    return undefined
+  }
+  await using _connection = { [Symbol.asyncDispose]: () => server.close() }
+  await assertNotInUse(server)
+  try {
+    if (!(await readLedgerIdentity(server))) {
+      return undefined
+    }
+    return { position: await downloadLedger(server, path, settings), runIds: (await readLatestRuns(server)).map(({ id }) => id) }
+  } catch (error) {
+    throw new UserError(
+      `Nothing was restored, because the configured ledger could not be copied: ${(error as Error).message}\nTo restore without its decisions, set EVENT_STORE_URL and EVENT_STORE_PREFIX to the target.`,
+      { cause: error },
+    )
+  }
+}
+
+const assertNotInUse = async (server: EventStore): Promise<void> => {
+  // A server that accepts no writes, as on a full disk, cannot pass on the request for reports. No instance can record on it either.
+  const running = await findRunningInstances(server).catch(() => [])
+  if (running.length > 0) {
+    const names = running.map(({ instance, host }) => `instance ${instance} on ${host}`).join(' and ')
+    throw new UserError(
+      `Nothing was restored, because the ledger is in use by ${names}. Stop every instance, or restart it with --inbox-only, and run this command again.`,
+    )
+  }
+}
+
+/**
+ * The server has no lock, so an instance or a command may have made a decision since the ledger was read.
+ * @throws UserError
+ */
+export const assertReplacedLedgerUnchanged = async ({ eventStore }: Settings, { position }: ReplacedState): Promise<void> => {
+  const server = await openStoreForCopy('EVENT_STORE_URL', eventStore)
+  await using _connection = { [Symbol.asyncDispose]: () => server.close() }
+  for await (const { stream } of server.readAll({ after: position })) {
+    if (isBackedUpStream(stream)) {
+      throw new UserError(
+        'The restore was not finished, because the configured ledger was in use meanwhile. Stop every instance, and restore to another empty prefix or server.',
+      )
+    }
+  }
+}
