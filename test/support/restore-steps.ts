@@ -8,15 +8,18 @@ import { createWorld, eventually } from './world.js'
 
 const dayMs = 86_400_000
 
-/** Starts a service for one test, with helpers that record history, make decisions, back up, and restore. */
-export const startRestorableWorld = async (engine?: 'eventstoredb') => {
-  const world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1', RECONCILE_RATE: '0' }, { now: () => Date.now() }, engine)
+/**
+ * Starts a service for one test, with helpers that record history, make decisions, back up, and restore.
+ * @param settings Read again at each start and by each command.
+ */
+export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Record<string, string> = {}) => {
+  const world = await createWorld(Object.assign(settings, { DELIVERY_ALLOW: '127.0.0.1' }), { now: () => Date.now() }, engine)
   const backups = mkdtempSync(join(tmpdir(), 'room-ledger-backups-'))
   onTestFinished(async () => {
     await world.close()
     rmSync(backups, { recursive: true })
   })
-  const audit = createAuditSteps(world)
+  const audit = createAuditSteps(world, settings)
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
   let eventTime = Date.now() - 40 * dayMs
   let restoreCount = 0

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import {
   chownSync,
   copyFileSync,
@@ -13,7 +14,9 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { openSqliteEventStore } from '#store/sqlite'
 import { callProgram } from '../../../test/support/call-program.js'
+import { readFilesIn } from '../../../test/support/file-search.js'
 import { startService } from '../../../test/support/sandbox.js'
 import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
 import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
@@ -72,16 +75,73 @@ describe('the CLI, when backing up or restoring a ledger', () => {
     expect(existsSync(pathTo('second'))).toBe(false)
   })
 
-  it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB', async (command) => {
-    const result = await run([command, 'backup'], { EVENT_STORE_URL: `esdb://${closedAddress}?tls=false` })
+  it.each([
+    ['backup', 'second'],
+    ['restore', 'backup'],
+  ])('names the server, without its password, if %s cannot reach EventStoreDB', async (...args) => {
+    const { code, stderr } = await run(args, { EVENT_STORE_URL: `esdb://admin:hunter2@${closedAddress}?tls=false` })
 
-    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
+    expect([code, existsSync(pathTo('second'))]).toEqual([1, false])
+    expect(stderr).toContain(`esdb://${closedAddress}`)
+    expect(stderr).not.toContain('hunter2')
   })
 
-  it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB and no other setting', async (command) => {
-    const result = await callProgram([command, 'backup'], { EVENT_STORE_URL: `esdb://${closedAddress}?tls=false` }, directory)
+  it('verifies a backup in a dry run while the service runs', async () => {
+    const service = await start()
 
-    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
+    const result = await run(['restore', 'backup', '--dry-run']).finally(() => service.stop())
+
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('The backup can be restored'), stderr: '' })
+  })
+
+  it.each([
+    ['the same machine', {}],
+    ['a new machine', { DATA_DIR: 'new', AUDIT_SIGNING_KEY_FILE: 'new/audit-key.pem' }],
+    ['a machine that cannot reach its EventStoreDB', { EVENT_STORE_URL: `esdb://${closedAddress}?tls=false` }],
+  ])('changes no file in a dry run on %s', async (_, env) => {
+    const readState = () => [
+      readdirSync(directory),
+      Array.from(readFilesIn(directory), ([file, content]) => [file, hash('sha256', content)]),
+    ]
+    const before = readState()
+
+    const result = await run(['restore', 'backup', '--dry-run', '--reason', 'Drill'], { AUDIT_CHECKPOINT_SINK: 'sink', ...env })
+
+    expect(result).toMatchObject({ code: 0, stderr: '' })
+    expect(readState()).toEqual(before)
+  })
+
+  it('names the systems that the restored ledger reaches, without their secrets', async () => {
+    const { stdout } = await run(['restore', 'backup'], {
+      AUDIT_CHECKPOINT_SINK: `https://user:hunter2@${closedAddress}/hunter2`,
+      LIVE_CALLBACK_FORWARD_URL: `http://${closedAddress}/callbacks?key=hunter2`,
+    })
+
+    expect(stdout).toContain(`AUDIT_CHECKPOINT_SINK (https://${closedAddress})`)
+    expect(stdout).toContain(`LIVE_CALLBACK_FORWARD_URL (http://${closedAddress})`)
+    expect(stdout).toContain(`LIVE_BASE_URL (http://${closedAddress})`)
+    expect(stdout).not.toContain('hunter2')
+  })
+
+  /** Leaves the file intact, so that only the checkpoints reveal the change. */
+  const rewriteSignedEvent = async (): Promise<void> => {
+    const store = await openSqliteEventStore(pathTo('data', 'room-ledger.db'))
+    const [before] = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
+    await store.rewrite([{ before, after: { ...before, data: { ...before.data, owner: 'mallory' } } }])
+    await store.close()
+  }
+
+  it('deletes no old backup if the ledger conflicts with its checkpoints, and fails the dry run of the new one', async () => {
+    await run(['backup', 'series', '--keep', '1'])
+    await rewriteSignedEvent()
+
+    const result = await run(['backup', 'series', '--keep', '1'])
+
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('no old backup was deleted') })
+    const dryRuns = await Array.fromAsync(readdirSync(pathTo('series')).toSorted(), (name) =>
+      run(['restore', `series/${name}`, '--dry-run']),
+    )
+    expect(dryRuns).toMatchObject([{ code: 0 }, { code: 1, stderr: expect.stringContaining('conflicts with its checkpoints') }])
   })
 
   it('does not start an empty ledger after an interrupted restore', async () => {
@@ -163,6 +223,9 @@ describe('the CLI, when backing up or restoring a ledger', () => {
   }
   it.each<[string, RegExp, readonly string[], object, () => unknown]>([
     ['an altered backup', /is corrupt/, ['backup'], {}, alterBackup],
+    ['an altered backup in a dry run', /is corrupt/, ['backup', '--dry-run'], {}, alterBackup],
+    ['a backup without its key in a dry run', /signing key/, ['backup', '--dry-run'], {}, () => rmSync(pathTo('backup', 'audit-key.pem'))],
+    ['a prefix on SQLite', /--to-prefix work only/, ['backup', '--to-prefix', 'second'], {}, () => undefined],
     ['a directory without a ledger', /not a backup/, ['empty'], {}, () => mkdirSync(pathTo('empty'))],
     ['a file instead of a directory', /is not a directory/, ['backup/room-ledger.db'], {}, () => undefined],
     ["another application's backup", /LIVE_SDK_APP_ID/, ['backup'], { LIVE_SDK_APP_ID: '1400000001' }, () => undefined],

@@ -1,4 +1,5 @@
 import { runChecklist } from '#ledger/checklist'
+import { openStore } from '#ledger/open'
 import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, type Settings } from '#platform/settings'
 import { formatCount, print } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
@@ -31,6 +32,14 @@ const toChecklistFindings = ({ id, ok, isUrgent, detail }: ChecklistItem): reado
     return detail === undefined ? [] : [createOkFinding(topic, detail)]
   }
   return [isUrgent ? createErrorFinding(topic, detail ?? id) : createNoteFinding(openStepTopic, detail ?? id)]
+}
+
+/** Only EventStoreDB knows of the backups that other machines have made. A store that cannot be read is reported by the other checks. */
+const checkProductionChecklist = async (settings: Settings): Promise<readonly DoctorFinding[]> => {
+  const { eventStore } = settings
+  const opened = eventStore.kind === 'sqlite' ? undefined : await openStore(eventStore, { retryForMs: 1_000 }).catch(() => undefined)
+  const items = await runChecklist(settings, opened?.store).finally(() => opened?.store.close())
+  return items.flatMap(toChecklistFindings)
 }
 
 const formatConclusion = (problemCount: number, openStepCount: number): string => {
@@ -98,7 +107,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* await checkReadModels(settings)
   yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkRetention(settings)
-  yield* (await runChecklist(settings)).flatMap(toChecklistFindings)
+  yield* await checkProductionChecklist(settings)
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
     if (testTarget !== undefined) {

@@ -97,7 +97,7 @@ export class StatusService {
       retention: await this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
       /** The production-readiness checks and their results. */
-      checklist: await runChecklist(this.settings),
+      checklist: await runChecklist(this.settings, this.store),
     }
   }
 

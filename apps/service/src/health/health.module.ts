@@ -9,6 +9,8 @@ import { ForwardingHealthCheck, WebhooksHealthCheck } from '../deliveries/delive
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { DriftHealthCheck } from '../reconciliation/drift.health.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
+import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
+import { registerBackupGauge } from './backup.metrics.js'
 import { CallbackHealthController } from './callback-health.controller.js'
 import { ProjectionWatchdog } from './projection-watchdog.js'
 import { ProjectionsHealthCheck } from './projections.health.js'
@@ -55,6 +57,7 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     ReadModelMonitor,
     ReadModelMetrics,
     VendorMetrics,
+    { provide: Symbol('BACKUP_GAUGE'), inject: [SETTINGS, EVENT_STORE], useFactory: registerBackupGauge },
     ProjectionWatchdog,
   ],
   exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog, ReadModelMonitor],
