@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defineConfig } from 'vitepress'
 
 /** The sidebar's section titles by directory, in the order that a new user needs them. */
 const sections = { tutorial: 'Tutorials', 'how-to': 'How-to guides', reference: 'Reference', explanation: 'Concepts', adr: 'Decisions' }
@@ -32,13 +31,13 @@ const redirects = {
   'how-to/run-with-systemd': 'how-to/go-to-production',
 }
 
-/** `npm run docs` builds the site with this configuration. The build fails if a link is broken. */
-export default defineConfig({
+/** `npm run docs` downloads VitePress and builds the site with this configuration. The build fails if a link is broken. */
+export default {
   title: 'Room Ledger',
   description: 'A verifiable record of who owned each live-streaming room, who changed it, when, and why',
   cacheDir: '../node_modules/.cache/vitepress',
   rewrites: { 'README.md': 'index.md' },
-  buildEnd: ({ outDir }) => {
+  buildEnd: ({ outDir }: { outDir: string }) => {
     for (const [from, to] of Object.entries(redirects)) {
       writeFileSync(join(outDir, `${from}.html`), `<!doctype html><meta http-equiv="refresh" content="0; url=../${to}.html">`)
     }
@@ -47,4 +46,4 @@ export default defineConfig({
     sidebar: Object.entries(sections).map(([directory, text]) => ({ text, items: listPages(directory), collapsed: directory === 'adr' })),
     search: { provider: 'local' },
   },
-})
+}

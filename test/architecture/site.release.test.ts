@@ -10,7 +10,7 @@ const run = promisify(execFile)
 it('the documentation site builds and includes redirects for moved pages', async () => {
   const siteDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-site-'))
   try {
-    await run('npx', ['vitepress', 'build', 'docs', '--outDir', siteDirectory])
+    await run('npm', ['run', 'docs', '--', '--outDir', siteDirectory])
     const pages = (await readdir(siteDirectory, { recursive: true })).filter((file) => file.endsWith('.html'))
     expect(pages).toContain('how-to/go-to-production.html')
 

@@ -17,7 +17,7 @@ const createDirectory = (): string => {
 
 it.each(Object.entries(packageJson.scripts))('the %s script uses only syntax that works in both sh and cmd.exe', (_name, script) => {
   for (const command of script.split(' && ')) {
-    expect(command).toMatch(/^(exec )?(nest|node|npm|oxfmt|oxlint|vite|vitepress|vitest)( [\w./=:-]+| "[^"$%`]+")*$/)
+    expect(command).toMatch(/^(exec )?(nest|node|npm|oxfmt|oxlint|vite|vitest)( [\w./=:-]+| "[^"$%`]+")*$/)
   }
 })
 
