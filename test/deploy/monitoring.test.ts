@@ -92,7 +92,7 @@ describe('the monitoring setup', () => {
 
   withRequiredPrograms(['promtool'], 'promtool on metrics and alert rules', () => {
     it("passes promtool's metrics check", () => {
-      // These prom-client gauges are named like counters. Their names are released and cannot change.
+      // These default gauges are named like counters. Their names are released and cannot change.
       const checkedMetrics = metricsText.replaceAll(/^.*nodejs_active_(handles|requests|resources)_total.*\n/gm, '')
       expect(runPromtool(['check', 'metrics'], checkedMetrics)).toBe('')
     })

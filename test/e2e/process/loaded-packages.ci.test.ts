@@ -47,7 +47,7 @@ it('each thread loads only the packages that it needs when the service runs on S
   for (const name of unusedPackages) {
     expect(mainPackages).not.toContain(name)
   }
-  for (const name of ['@eventstore/db-client', '@nestjs/core', 'prom-client', 'undici']) {
+  for (const name of ['@eventstore/db-client', '@nestjs/core', '@prometheus-io/client', 'undici']) {
     expect(workerPackages).not.toContain(name)
   }
 })

@@ -1,9 +1,12 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
+import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from '@prometheus-io/client'
 import { withTimeout } from '#async'
 import { getDroppedLines } from './non-blocking-output.js'
 
 export const metricsRegistry = new Registry()
 collectDefaultMetrics({ register: metricsRegistry })
+// `promtool check metrics` rejects these two default metrics, because their names contain their types.
+metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_histogram')
+metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_summary')
 metricsRegistry.registerMetric(
   new Counter({
     name: 'room_ledger_log_lines_dropped_total',
@@ -65,7 +68,7 @@ export const registerLabeledGauge = <Label extends string>(
   read: () => Promise<readonly GaugeSample<Label>[]>,
 ): void => {
   metricsRegistry.removeSingleMetric(name)
-  const gauge: Gauge<Label> = new Gauge({
+  const gauge: Gauge<string> = new Gauge<string>({
     name,
     help,
     labelNames,
