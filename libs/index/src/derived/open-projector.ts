@@ -71,7 +71,7 @@ export interface ProjectorOptions extends ReadModelFileOptions {
   readonly onStatusChange?: () => void
 }
 
-const isCatchingUp = ({ caughtUp, failures }: ProjectorStatus): boolean => !caughtUp && failures === 0
+const isCatchingUp = (status: ProjectorStatus | undefined): boolean => status?.caughtUp === false && status.failures === 0
 
 /** Returns the deletions, changes of settings, and rewrites that concern the matching streams. */
 const selectStreamChanges = (batch: LogBatch, isMatch: (stream: string) => boolean) => ({
@@ -212,7 +212,7 @@ export const openProjector = async (
         if (needsReplacement) {
           replace()
         }
-        while (status.position < 0n && buildAfter && isCatchingUp(buildAfter.status()) && !stopSignal.aborted) {
+        while (status.position < 0n && isCatchingUp(buildAfter?.status()) && !stopSignal.aborted) {
           await pauseFor(buildOrderIntervalMs, stopSignal)
         }
         await consumeSubscription(AbortSignal.any([stopSignal, attempt.signal]))
