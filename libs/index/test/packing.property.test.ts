@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { DatabaseSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -19,6 +20,23 @@ describe('packed JSON', () => {
       }),
       { examples: [[vocabulary], [manyStrings], ['直'.repeat(70_000)], [JSON.parse('{"__proto__":{"a":1}}')]] },
     )
+  })
+
+  it('keeps the released words in their places, because stored rows refer to them by index', () => {
+    expect(hash('sha256', vocabulary.slice(0, 105).join(' '))).toBe('7fd6bff80713c8eac37e480019e98ada4600a5543e386dbbbfdb2cb900cdf2ec')
+  })
+
+  it('reads a row that version 0.4.0 stored', () => {
+    const row =
+      '0457070b8f3c1e5a524d0b9c573f1d2e6a7b908d03045a05e5ae89e5a89cff640680ae94083d4265008b0a000000000000f83fffff55092c0100008002630dff'
+
+    expect(unpackJson(Buffer.from(row, 'hex'))).toEqual({
+      eventId: '0b8f3c1e-5a52-4d0b-9c57-3f1d2e6a7b90',
+      owners: [{ account: '安娜', since: '2026-03-26T17:00:00.000Z', until: null, seconds: 1.5 }],
+      life: 300,
+      late: true,
+      to: '安娜',
+    })
   })
 
   it('rejects a truncated row', () => {
