@@ -1,29 +1,13 @@
 import { execFile } from 'node:child_process'
-import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
+import { copyRepositoryWith } from './copy-repository.js'
 
 /** Runs dependency-cruiser and returns the rule and the file of each violation. */
 const findViolations = async (directory: string): Promise<(readonly [rule: string, file: string])[]> => {
   const args = ['node_modules/.bin/depcruise', '--output-type', 'err', 'apps', 'libs']
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: directory }).catch((error: { stdout: string }) => error)
   return [...stdout.matchAll(/^\s+error ([\w-]+): (\S+)/gm)].map(([, rule, file]) => [rule!, file!])
-}
-
-/** Copies the repository and adds `files` to the copy. Other tests build the real sources at the same time, so those stay untouched. */
-const copyRepositoryWith = async (files: Readonly<Record<string, string>>): Promise<string> => {
-  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-imports-'))
-  for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test']) {
-    await cp(name, join(directory, name), { recursive: true })
-  }
-  await symlink(resolve('node_modules'), join(directory, 'node_modules'), 'junction')
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(join(directory, name, '..'), { recursive: true })
-    await writeFile(join(directory, name), text)
-  }
-  return directory
 }
 
 /** Each entry has a rule, a file that violates it, and the module that the file imports. */
@@ -50,14 +34,10 @@ describe('the import check', () => {
         plantedViolations.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`]),
       ),
     )
-    try {
-      const violations = await findViolations(directory)
-      for (const [rule, file] of plantedViolations) {
-        expect(violations).toContainEqual([rule, file])
-      }
-      expect(violations.filter(([, file]) => !file.endsWith('/planted.ts'))).toEqual([])
-    } finally {
-      await rm(directory, { recursive: true })
+    const violations = await findViolations(directory)
+    for (const [rule, file] of plantedViolations) {
+      expect(violations).toContainEqual([rule, file])
     }
+    expect(violations.filter(([, file]) => !file.endsWith('/planted.ts'))).toEqual([])
   })
 })
