@@ -4,10 +4,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startPostgres, type Postgres } from '../support/postgres.js'
 import { startRequestHook } from '../support/request-hook.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
-import { openWarehouse, readExpectedTables } from '../support/warehouse.js'
+import { openWarehouse, readExpectedTables, readPayStatement } from '../support/warehouse.js'
 import { runLifetime, type LifetimeView } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
+import { clock } from './simulation/clock.js'
 
+const zones = ['America/New_York', 'Asia/Kolkata']
 const lifetimes = [...chooseSeeds('4,5,12,35').map((seed) => ['sqlite', seed]), ...chooseSeeds('2').map((seed) => ['eventstoredb', seed])]
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes', () => {
@@ -30,16 +32,27 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes',
       const program = warehouse.start({ url: hook.url, secret: apiKey })
       await program.ended
     }
+    /** Live broadcasts count up to the simulated time, so `now()` returns that time inside the function. */
+    const readHostDaysAt = async (now: string) => {
+      const [{ schema }] = await warehouse.query('SELECT quote_ident(current_schema) AS schema')
+      await warehouse.query(`
+        CREATE OR REPLACE FUNCTION now() RETURNS timestamptz LANGUAGE sql AS $$ SELECT timestamptz '${now}' $$;
+        ALTER FUNCTION host_days SET search_path = ${schema}, pg_catalog`)
+      return Array.fromAsync(zones, (zone) => warehouse.readHostDays(zone))
+    }
     const syncAndCompare = async (view: LifetimeView): Promise<void> => {
       const service = { url: view.url!, secret: view.apiKey }
       const expected = await readExpectedTables(service)
       await warehouse.sync(service)
+      const now = new Date(clock.now()).toISOString()
+      const statements = await Array.fromAsync(zones, (zone) => readPayStatement({ ...service, now }, zone))
       // Retention and reconciliation can still write to a settled ledger.
       if (!isDeepStrictEqual(expected, await readExpectedTables(service))) {
         return syncAndCompare(view)
       }
       const tables = await warehouse.readTables()
       expect(tables).toEqual(expected)
+      expect(await readHostDaysAt(now)).toEqual(statements)
       const everything = JSON.stringify([
         tables,
         await warehouse.query('TABLE sync_state'),

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Client, escapeIdentifier } from 'pg'
 import { createLedgerClient } from '#client'
-import { onAirEventTypes, roomEventTypes } from '#room'
+import { findLongestServingOwner, getKnownOwnerPeriods, onAirEventTypes, roomEventTypes } from '#room'
 import type { Postgres } from './postgres.js'
 import { runProgram } from './program.js'
 
@@ -29,11 +29,14 @@ const normalizeValue = (value: unknown): unknown => {
     : value
 }
 
+const toSnakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, '_$&').toLowerCase()
+const sortByKey = (rows) => rows.toSorted((a, b) => (a.key < b.key ? -1 : 1))
+
 /** Makes API items and table rows comparable. */
 const normalizeRows = (rows: readonly object[]): string[] =>
   rows
     .map((row) => Object.entries(row).filter(([, value]) => value !== null))
-    .map((fields) => Object.fromEntries(fields.map(([name, value]) => [name.replaceAll(/[A-Z]/g, '_$&').toLowerCase(), value])))
+    .map((fields) => Object.fromEntries(fields.map(([name, value]) => [toSnakeCase(name), value])))
     .map((row) => JSON.stringify(row, (_key, value) => normalizeValue(value)))
     .toSorted()
 
@@ -62,9 +65,13 @@ export const readExpectedTables = async ({ url, secret }: ServiceAccess): Promis
   const tables = {
     events: events.map((event) => ({ ...event, ...omittedEventFields })),
     rooms,
-    broadcasts: (await list('listBroadcasts')).map((broadcast) =>
-      broadcast.status === 'live' ? { ...broadcast, secondsAtLeast: null, onAir: null, onAirSeconds: null } : broadcast,
-    ),
+    broadcasts: (await list('listBroadcasts')).map((broadcast) => ({
+      ...broadcast,
+      ...broadcast.statistics,
+      ...(broadcast.status === 'live' && { secondsAtLeast: null, onAir: null, onAirSeconds: null }),
+      seatsRecorded: broadcast.onAirSeconds !== null,
+      creditedOwner: findLongestServingOwner(getKnownOwnerPeriods(broadcast)),
+    })),
     ownerships: await listEach('listOwnerships', 'account', new Set(trails.map(({ to }) => to))),
     owner_changes: await list('listOwnerChanges'),
     on_air: await listEach('listOnAir', 'roomId', roomIds),
@@ -73,9 +80,23 @@ export const readExpectedTables = async ({ url, secret }: ServiceAccess): Promis
   return Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, normalizeRows(rows)]))
 }
 
+/** Reads the API's summary that `host_days` must equal for the same arguments. Without a last day, it ends at `now`. */
+export const readPayStatement = async (
+  { url, secret, now }: ServiceAccess & { readonly now?: string },
+  zone,
+  firstDay?,
+  lastDay?,
+  minSeconds?,
+) => {
+  const to = lastDay ? new Date(Date.parse(lastDay) + 86_400_000).toISOString().slice(0, 10) : now
+  const request = { by: 'owner-day', zone, from: firstDay ?? undefined, to, minSeconds }
+  const items = await Array.fromAsync(createLedgerClient({ url, apiKey: secret }).paginate('sumBroadcasts', request))
+  return sortByKey(items.map((item) => Object.fromEntries(Object.entries(item).map(([name, value]) => [toSnakeCase(name), value]))))
+}
+
 /** Runs `sync` against one schema, and reads its tables. */
 export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${randomUUID()}"`) => {
-  const client = new Client({ host: env.PGHOST, user: env.PGUSER, database: env.PGDATABASE, port: 5432 })
+  const client = new Client({ host: env.PGHOST, user: env.PGUSER, database: env.PGDATABASE, port: Number(env.PGPORT ?? 5432) })
   const bigintTypeId = 20
   client.setTypeParser(bigintTypeId, Number)
   await client.connect()
@@ -103,6 +124,8 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
       }
       return output
     },
+    readHostDays: async (...args: unknown[]) =>
+      sortByKey(await query(`SELECT *, day::text FROM host_days(${args.map((_, index) => `$${index + 1}`).join()})`, ...args)),
     readTables: async (): Promise<Record<string, string[]>> =>
       Object.fromEntries(await Array.fromAsync(tableNames, async (name) => [name, normalizeRows(await query(`SELECT * FROM ${name}`))])),
     [Symbol.asyncDispose]: () => client.end(),

@@ -20,6 +20,15 @@ const time = async (work: () => Promise<unknown>): Promise<number> => {
   return performance.now() - startedAt
 }
 
+const dayMs = 86_400_000
+const toDate = (unixMs: number): string => new Date(unixMs).toISOString().slice(0, 10)
+
+/** Returns one of the guide's queries, for a number of days that ends with `lastDay`. */
+const readGuideQuery = async (title: string, days: number, lastDay: number): Promise<string> =>
+  (await readCodeBlock('docs/how-to/load-a-warehouse.md', `-- ${title}`))
+    .replace(/'[\d-]+'(?= AS first_day)/, `'${toDate(lastDay - (days - 1) * dayMs)}'`)
+    .replace(/'[\d-]+'(?= AS last_day)/, `'${toDate(lastDay)}'`)
+
 const connect = ({ url, secret }: Service) => createLedgerClient({ url, apiKey: secret })
 
 async function* readFeed(service: Service) {
@@ -50,17 +59,19 @@ const loadLedger = async (bench: Bench, postgres: Postgres, cleanup: AsyncDispos
   }
 
   // These are the same hosts, so most events go to rooms with a long history.
-  const nextDays = generateActivity({ hosts: 100, days: 30, includeGifts: false, until: activityEnd + 32 * 86_400_000 })
+  const nextDays = generateActivity({ hosts: 100, days: 30, includeGifts: false, until: activityEnd + 32 * dayMs })
   const newLines = Array.from(nextDays, toImportLine)
   const timeUpdate = async (): Promise<number> => {
     await connect(service).importCallbacks({ lines: newLines.splice(0, 100) })
     await service.caughtUp()
     return time(() => warehouse.sync(service, [], checkout))
   }
-  return { feedEvents, feedMs, loadMs, peakMb, timeUpdate }
+  const payQuery = (await readGuideQuery('Hours per host', 28, activityEnd - dayMs)).replace('room_ledger.', '')
+  const timePay = (): Promise<number> => time(() => warehouse.query(payQuery))
+  return { feedEvents, feedMs, loadMs, peakMb, timeUpdate, timePay }
 }
 
-/** Measures the first load of a year's ledger, and a later run beside the same run on the last tenth of that ledger. */
+/** Measures the first load of a year's ledger. A month's pay and a later run are compared with the last tenth of that ledger. */
 export async function* measureSync(bench: Bench): AsyncGenerator<Measurement> {
   await using cleanup = new AsyncDisposableStack()
   const postgres = cleanup.adopt(await startPostgres(), ({ close }) => close())
@@ -74,6 +85,14 @@ export async function* measureSync(bench: Bench): AsyncGenerator<Measurement> {
     target: { atMost: 3 },
   }
   yield { what: 'peak memory of the first sync', unit: 'MB', values: [large.peakMb], target: { atMost: 300 } }
+  const pay = await measureInRounds(bench.rounds, { small: small.timePay, large: large.timePay })
+  yield {
+    what: "a month's pay per host",
+    unit: 'ms',
+    values: pay.large,
+    baseline: { name: 'small ledger', values: pay.small },
+    target: { atMost: 2 },
+  }
   const updates = await measureInRounds(bench.rounds, { small: small.timeUpdate, large: large.timeUpdate })
   const baseline = { name: 'small ledger', values: updates.small }
   yield { what: 'sync after 100 new events', unit: 'ms', values: updates.large, baseline, target: { atMost: 2 } }
@@ -115,7 +134,7 @@ export async function* measureSyncQueries(bench: Bench): AsyncGenerator<Measurem
   const eventCount = await countFeed(service)
 
   for (const [title, viewQuery] of Object.entries(viewQueries)) {
-    const tableQuery = await readCodeBlock('docs/how-to/load-a-warehouse.md', `-- ${title}`)
+    const tableQuery = await readGuideQuery(title, 7, Date.now())
     const { tables, views } = await measureInRounds(bench.rounds, {
       tables: () => time(() => warehouse.query(tableQuery)),
       views: () => time(() => warehouse.query(viewQuery)),

@@ -1,14 +1,23 @@
+import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { activitySettings, importActivity } from '../../support/activity.js'
 import { readCodeBlock } from '../../support/documented-programs.js'
 import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
-import { openWarehouse } from '../../support/warehouse.js'
+import { openWarehouse, readPayStatement } from '../../support/warehouse.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const now = '2026-03-10T12:00:00Z'
-const lastWeek = `from=2026-03-03T12:00:00Z&to=${now}`
+const lastWeek = 'from=2026-03-04&to=2026-03-11&zone=Asia/Jakarta'
+const guide = 'docs/how-to/load-a-warehouse.md'
+const tools = ['plain SQL', 'Grafana', 'Metabase']
+const selectLastWeek = (sql: string): string =>
+  sql
+    .replace(/'2026-11-01'|\{\{first_day\}\}/, "'2026-03-04'")
+    .replace(/'2026-11-30'|\{\{last_day\}\}/, "'2026-03-10'")
+    .replace('$__timeFrom()', "'2026-03-03T17:00:00Z'")
+    .replace('$__timeTo()', "'2026-03-10T16:59:59.999Z'")
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on the tables of sync", () => {
   let postgres: Postgres
@@ -39,8 +48,11 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on th
   afterAll(() => Promise.all([world.close(), warehouse[Symbol.asyncDispose]()]))
 
   const list = async (path: string) => (await world.api('get', `${path}&limit=500`).expect(200)).body.items
-  const runQuery = async (title: string) =>
-    warehouse.query((await readCodeBlock('docs/how-to/load-a-warehouse.md', `-- ${title}`)).replaceAll('now()', `'${now}'::timestamptz`))
+  const runQuery = async (title: string, tool = 'plain SQL') => {
+    const query = await readCodeBlock(guide, `-- ${title}`)
+    const readPeriod = () => new RegExp(`\\| ${tool}.*\`(.*)\``).exec(readFileSync(guide, 'utf8'))![1]
+    return warehouse.query(selectLastWeek(tool === 'plain SQL' ? query : query.replace(/(?<=period AS \().*(?=\))/, readPeriod)))
+  }
   const expectSameRows = (actual: unknown[][], expected: unknown[][]) => {
     expect(expected.length).toBeGreaterThan(1)
     expect(actual.map(String).toSorted()).toEqual(expected.map(String).toSorted())
@@ -54,31 +66,31 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on th
     )
   })
 
-  it("counts the same hours per host as the API's summary", async () => {
+  it.each(tools)("counts the same hours and coins per host as the API's summary, with the dates of %s", async (tool) => {
     const summary = await list(`/v1/broadcasts/summary?by=owner&${lastWeek}`)
     expectSameRows(
-      (await runQuery('Hours per host')).map((row) => [row.account, toMs(row.hours * 3600)]),
-      summary.filter(({ key, seconds }) => key && seconds > 0).map(({ key, seconds }) => [key, toMs(seconds)]),
+      (await runQuery('Hours per host', tool)).map((row) => [
+        row.account,
+        toMs(row.hours * 3600),
+        toMs(row.hours_on_air * 3600),
+        row.coins,
+      ]),
+      summary.map((row) => [row.key, toMs(row.distinctSeconds), toMs(row.onAirSeconds), row.giftCoins]),
     )
   })
 
-  it('lists the same owner changes as the API', async () => {
+  it.each(tools)('lists the same owner changes as the API, with the dates of %s', async (tool) => {
     expectSameRows(
-      (await runQuery('Owner changes')).map((row) => [row.at.toISOString(), row.room_id, row.from, row.to]),
+      (await runQuery('Owner changes', tool)).map((row) => [row.at.toISOString(), row.room_id, row.from, row.to]),
       (await list(`/v1/owner-changes?${lastWeek}`)).map((change) => [change.at, change.roomId, change.from, change.to]),
     )
   })
 
   it("produces the same pay statement as the API's summary by owner and day", async () => {
-    const statement = (await readCodeBlock('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
-      .replace('2026-11-01', '2026-03-01')
-      .replace('2026-11-30', '2026-03-07')
-    const summary = await list('/v1/broadcasts/summary?by=owner-day&from=2026-03-01&to=2026-03-08&zone=Asia/Jakarta&minSeconds=1800')
-    expectSameRows(
-      postgres.query(statement).map((line) => line.split('|').map((cell, column) => (column < 2 ? cell : toMs(cell)))),
-      summary
-        .filter(({ seconds, onAirSeconds, giftCoins }) => seconds + onAirSeconds + giftCoins > 0)
-        .map((row) => [row.day, row.account, ...[row.seconds, row.distinctSeconds, row.onAirSeconds, row.giftCoins].map(toMs)]),
+    const statement = selectLastWeek(await readCodeBlock('docs/how-to/produce-a-pay-statement.md', 'SELECT * FROM room_ledger.host_days'))
+
+    expect(await warehouse.query(`SELECT *, day::text FROM (${statement}) AS statement`)).toEqual(
+      await readPayStatement(world, 'Asia/Jakarta', '2026-03-04', '2026-03-10', 1800),
     )
   })
 })

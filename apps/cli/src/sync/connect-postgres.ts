@@ -1,10 +1,12 @@
 import { userInfo } from 'node:os'
+import { getCACertificates } from 'node:tls'
 import { Client } from 'pg'
 import { UserError } from '../run-command.js'
 
 const defaultConnectTimeoutSeconds = 10
 /** The driver reads the other `PG*` variables itself. */
 const tlsParameters = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey']
+const sslModes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full']
 
 /** The URL can contain a password, so no error repeats it. */
 export const assertPostgresUrl = (url: string): void => {
@@ -15,6 +17,14 @@ export const assertPostgresUrl = (url: string): void => {
       '--to must be a URL such as postgres://USER@HOST/DATABASE. Put the password in PGPASSWORD, or percent-encode its special characters.',
     )
   }
+}
+
+/** PgBouncer would pass the name on to its next client that has none. A pooler reports another process ID than the server does. */
+const nameDirectConnection = async (client: Client): Promise<void> => {
+  await client.query(
+    `SELECT set_config('application_name', 'room-ledger sync', false) WHERE pg_backend_pid() = $1 AND current_setting('application_name') = ''`,
+    [Reflect.get(client, 'processID')],
+  )
 }
 
 /** Connects as `psql` does. By default, the connection uses TLS if the server offers it. */
@@ -31,20 +41,31 @@ export const connectToPostgres = async (url: string): Promise<Client> => {
     parameters.set('user', process.env['PGUSER'] || userInfo().username)
   }
   parameters.set('uselibpqcompat', 'true')
+  // The driver would open a file of this name.
+  const usesSystemRoots = parameters.get('sslrootcert') === 'system'
+  if (usesSystemRoots) {
+    parameters.delete('sslrootcert')
+  }
+  const timeoutSeconds = Number(parameters.get('connect_timeout') ?? process.env['PGCONNECT_TIMEOUT']) || defaultConnectTimeoutSeconds
 
   const connect = async (sslMode: string): Promise<Client> => {
     parameters.set('sslmode', sslMode)
     const client = new Client({
       connectionString: `${base}?${parameters}`,
-      connectionTimeoutMillis: 1000 * (Number(process.env['PGCONNECT_TIMEOUT']) || defaultConnectTimeoutSeconds),
-      fallback_application_name: 'room-ledger sync',
+      connectionTimeoutMillis: 1000 * timeoutSeconds,
+      enableChannelBinding: parameters.get('channel_binding') === 'require',
       keepAlive: true,
       keepAliveInitialDelayMillis: 30_000,
     })
+    if (usesSystemRoots) {
+      // The connection string would replace an `ssl` option of the constructor.
+      Object.assign(client.ssl, { ca: [...getCACertificates('default'), ...getCACertificates('system')] })
+    }
     // If an idle connection is lost, the next query reports it.
     client.on('error', () => undefined)
     try {
       await client.connect()
+      await nameDirectConnection(client)
       return client
     } catch (error) {
       void client.end()
@@ -53,6 +74,17 @@ export const connectToPostgres = async (url: string): Promise<Client> => {
   }
 
   const sslMode = parameters.get('sslmode') ?? (parameters.get('ssl') === 'true' ? 'require' : 'prefer')
+  if (usesSystemRoots && sslMode !== 'disable') {
+    // Anyone can get a certificate from a public authority, so only the host name proves anything.
+    return connect('verify-full')
+  }
+  if (!sslModes.includes(sslMode)) {
+    // 0.4.0 verifies the server in any unknown mode, so such a URL may be in use.
+    return connect('verify-full').catch((error: Error) => {
+      error.message += ` (sslmode must be one of ${sslModes.join(', ')})`
+      throw error
+    })
+  }
   if (sslMode !== 'prefer' && sslMode !== 'allow') {
     return connect(sslMode)
   }

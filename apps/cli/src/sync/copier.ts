@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { FeedEvent } from '#client'
 import type { ProgressCallback } from '../progress.js'
 import type { Database } from './database.js'
+import type { Lease } from './lease.js'
 import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
@@ -15,6 +16,7 @@ const staleRoomsPerTransaction = 20
 export interface CopierDeps {
   readonly source: LedgerSource
   readonly database: Database
+  readonly lease: Lease
   /** Runs one step, and shows how many items it has copied. */
   readonly showProgress: (step: string, unit: string, work: (advance: ProgressCallback) => Promise<void>) => Promise<void>
 }
@@ -31,12 +33,10 @@ class LedgerChangedError extends Error {}
 export class Copier {
   readonly #deps: CopierDeps
   readonly #tables: Tables
-  #storedPosition: SyncPosition | null
 
-  constructor(deps: CopierDeps, position: SyncPosition | null) {
+  constructor(deps: CopierDeps) {
     this.#deps = deps
     this.#tables = new Tables(deps.database)
-    this.#storedPosition = position
   }
 
   /** Brings the tables up to date. Returns the number of callbacks that the service has accepted but not recorded yet. */
@@ -69,18 +69,18 @@ export class Copier {
   }
 
   get #position(): SyncPosition {
-    return this.#storedPosition!
+    return this.#deps.lease.position!
   }
 
   /** Notes what must be copied again because of the changes that the feed does not report. */
   async #applyStatus(): Promise<void> {
-    const { source } = this.#deps
-    const known = this.#storedPosition?.status
+    const { source, lease } = this.#deps
+    const known = lease.position?.status
     if (isDeepStrictEqual(known, await source.readStatus())) {
       return
     }
     const status = await source.readStatus({ waitForRewrites: true })
-    assertSameLedger(this.#storedPosition, status.ledgerId)
+    assertSameLedger(lease.position, status.ledgerId)
     if (!known || status.restoredAt !== known.restoredAt || status.rewrites < known.rewrites) {
       return this.#commit({ ...startPosition, status }, () => this.#tables.markAllRoomsStale())
     }
@@ -126,7 +126,7 @@ export class Copier {
   #reloadStaleRooms(): Promise<void> {
     return this.#deps.showProgress('Reloading', 'rooms', async (advance) => {
       for (;;) {
-        const roomIds = await this.#tables.listStaleRooms(staleRoomsPerTransaction)
+        const roomIds = await this.#deps.database.inTransaction(() => this.#tables.listStaleRooms(staleRoomsPerTransaction))
         if (roomIds.length === 0) {
           return
         }
@@ -197,16 +197,14 @@ export class Copier {
 
   async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
     const position = { ...this.#position, ...change }
-    await this.#deps.database.inTransaction(async () => {
+    await this.#deps.lease.commit(position, async () => {
       await write?.()
-      await this.#tables.savePosition(position)
       // During a rolling upgrade, the version depends on the instance that responds.
       const status = { ...(await this.#deps.source.readStatus()), version: position.status.version }
       if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
     })
-    this.#storedPosition = position
   }
 }
 

@@ -1,3 +1,6 @@
+import { createHostDays } from './host-days.js'
+import { beginningOfTime } from './position.js'
+
 /**
  * The statements that bring the tables from each format to the next. The tables are a released interface, so add a migration instead of
  * editing one. A column is filled from the API field of the same name.
@@ -65,5 +68,35 @@ export const migrations: readonly string[] = [
   CREATE TABLE sync_stale_rooms (room_id text PRIMARY KEY);
   CREATE TABLE sync_state (format integer NOT NULL, position jsonb, synced_at timestamptz, coverage_since timestamptz);
   INSERT INTO sync_state (format) VALUES (0);
+  `,
+  `
+  ALTER TABLE broadcasts
+    ADD overlaps_gap boolean, ADD seats_recorded boolean, ADD credited_owner text, ADD total_viewers bigint, ADD total_gifts_sent bigint,
+    ADD total_gift_coins bigint, ADD total_unique_gift_senders bigint, ADD total_likes_received bigint;
+  -- PostgreSQL rejects updates and deletes in a published table that has neither a key nor a replica identity.
+  ALTER TABLE ownerships REPLICA IDENTITY FULL;
+  ALTER TABLE owner_changes REPLICA IDENTITY FULL;
+  ALTER TABLE on_air REPLICA IDENTITY FULL;
+  ALTER TABLE coverage_gaps REPLICA IDENTITY FULL, ADD brief_restart boolean;
+  ALTER TABLE sync_state REPLICA IDENTITY FULL, ADD lease_id uuid, ADD lease_pid integer, ADD lease_until timestamptz;
+
+  -- The next poll copies every broadcast again. The index tells host_days whether any is left.
+  UPDATE sync_state SET position = position || '{"changedSince": "${beginningOfTime}", "unfinishedPoll": null, "usesLease": true}';
+  ALTER TABLE sync_state ADD CONSTRAINT needs_a_newer_room_ledger CHECK (position ? 'usesLease');
+  CREATE INDEX broadcasts_unmigrated_idx ON broadcasts (life) WHERE seats_recorded IS NULL;
+
+  -- The time in which a broadcast may have been open. The casts are immutable, because the API's times name their zone.
+  CREATE FUNCTION sync_span(started_at timestamptz, started_within jsonb, ended_at timestamptz, ended_within jsonb)
+  RETURNS tstzrange LANGUAGE plpgsql IMMUTABLE AS $$
+  DECLARE
+    earliest_start timestamptz := coalesce(started_at, (started_within ->> 'after')::timestamptz, '-infinity');
+    latest_end timestamptz := coalesce(ended_at, (ended_within ->> 'by')::timestamptz, 'infinity');
+  BEGIN
+    RETURN tstzrange(least(earliest_start, latest_end), latest_end, '[]');
+  END
+  $$;
+  CREATE INDEX ON broadcasts USING gist (sync_span(started_at, started_within, ended_at, ended_within));
+  CREATE INDEX ON broadcasts USING hash (credited_owner);
+  ${createHostDays}
   `,
 ]

@@ -18,6 +18,13 @@ export interface SyncPosition {
   /** The `recordedSince` of the next poll. */
   readonly changedSince: string
   readonly unfinishedPoll: Poll | null
+  /** A constraint requires this field. That stops a `sync` of 0.4.0 that is still running, and that knows nothing of the lease. */
+  readonly usesLease: true
 }
 
-export const startPosition: Omit<SyncPosition, 'status'> = { feedCursor: 'start', changedSince: beginningOfTime, unfinishedPoll: null }
+export const startPosition: Omit<SyncPosition, 'status'> = {
+  feedCursor: 'start',
+  changedSince: beginningOfTime,
+  unfinishedPoll: null,
+  usesLease: true,
+}

@@ -15,3 +15,6 @@ export class SyncError extends Error {
 /** Returns the type of the service's error response, if that is what caused the failure. */
 export const getProblemType = (failure: unknown): LedgerError['type'] | undefined =>
   failure instanceof SyncError && failure.cause instanceof LedgerError ? failure.cause.type : undefined
+
+export const createAlreadyRunningError = (schema: string, advice = ''): SyncError =>
+  new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}. ${advice}`.trim(), { isTemporary: true })

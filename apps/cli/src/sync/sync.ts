@@ -5,6 +5,7 @@ import { formatCount, print, printError, resumeHint, UserError } from '../run-co
 import { assertPostgresUrl } from './connect-postgres.js'
 import { Copier, type CopierDeps } from './copier.js'
 import { Database } from './database.js'
+import { Lease } from './lease.js'
 import { LedgerSource } from './ledger-source.js'
 import { prepareSchema } from './prepare-schema.js'
 import { getProblemType, SyncError } from './sync-error.js'
@@ -84,10 +85,11 @@ class SyncRun {
   async #connectAndCopy(): Promise<void> {
     const { to, schema, follow } = this.#options
     const ledgerId = await this.#source.checkAccess()
-    await using database = await Database.connect(to)
-    const position = await prepareSchema(database, schema, ledgerId)
+    await using database = await Database.connect(to, schema)
+    await prepareSchema(database, ledgerId)
+    await using lease = await Lease.acquire(database)
     this.#hasConnected = true
-    const copier = new Copier({ source: this.#source, database, showProgress: this.#showProgress }, position)
+    const copier = new Copier({ source: this.#source, database, lease, showProgress: this.#showProgress })
 
     const inboxBacklog = await copier.catchUp()
     this.#hasCaughtUp = true

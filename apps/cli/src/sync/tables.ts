@@ -1,6 +1,6 @@
 import type { FeedEvent, Schemas } from '#client'
+import { findLongestServingOwner, getKnownOwnerPeriods } from '#room'
 import type { Database } from './database.js'
-import type { SyncPosition } from './position.js'
 import { serializeRows } from './serialize-rows.js'
 
 /** The tables whose rows each belong to one broadcast. */
@@ -9,6 +9,24 @@ const growingDurations = { secondsAtLeast: null, onAir: null, onAirSeconds: null
 /** This many characters of an event's cursor survive an erasure. */
 const cursorPrefixLength = 24
 const livesParameter = 'unnest($1::text[], $2::integer[]) AS changed (room_id, life)'
+const broadcastSpan = 'sync_span(started_at, started_within, ended_at, ended_within)'
+const overlapsGap = `EXISTS (
+  SELECT FROM ${broadcastSpan} AS span, coverage_gaps
+  WHERE brief_restart IS NOT TRUE AND "from" < upper(span) AND coalesce("to", 'infinity') > lower(span)
+)`
+
+const toBroadcastRow = ({
+  ownerships: _ownerships,
+  ownerChanges: _changes,
+  onAirPeriods: _periods,
+  ...broadcast
+}: Schemas['Broadcast']): object => ({
+  ...broadcast,
+  ...broadcast.statistics,
+  ...(broadcast.status === 'live' && growingDurations),
+  seatsRecorded: broadcast.onAir !== null,
+  creditedOwner: findLongestServingOwner(getKnownOwnerPeriods(broadcast)),
+})
 
 /** Identifies the content of an event. An erasure changes its `erasureid`, and an event that is recorded again has a new cursor. */
 export const getEventVersion = ({ cursor, erasureid = '' }: FeedEvent): string => cursor + erasureid
@@ -19,10 +37,6 @@ export class Tables {
 
   constructor(database: Database) {
     this.#database = database
-  }
-
-  async savePosition(position: SyncPosition): Promise<void> {
-    await this.#database.query('UPDATE sync_state SET position = $1', JSON.stringify(position))
   }
 
   /** Skips the events that the table already has. */
@@ -52,9 +66,7 @@ export class Tables {
   /** @param broadcasts Items that were listed with `include=details`. */
   async replaceBroadcasts(broadcasts: readonly Schemas['Broadcast'][]): Promise<void> {
     const rowsByTable = {
-      broadcasts: broadcasts.map(({ ownerships: _ownerships, ownerChanges: _changes, onAirPeriods: _periods, ...broadcast }) =>
-        broadcast.status === 'live' ? { ...broadcast, ...growingDurations } : broadcast,
-      ),
+      broadcasts: broadcasts.map(toBroadcastRow),
       ownerships: broadcasts.flatMap(({ ownerships }) => ownerships!),
       owner_changes: broadcasts.flatMap(({ ownerChanges }) => ownerChanges!),
       on_air: broadcasts.flatMap(({ roomId, onAirPeriods }) => onAirPeriods!.map((period) => ({ roomId, ...period }))),
@@ -63,16 +75,28 @@ export class Tables {
     for (const [table, rows] of Object.entries(rowsByTable)) {
       await this.#insert(table, rows)
     }
+    await this.#markGapOverlaps(
+      `(room_id, life) IN (SELECT * FROM ${livesParameter})`,
+      broadcasts.map(({ roomId }) => roomId),
+      broadcasts.map(({ life }) => life),
+    )
   }
 
   /** Writes only the differences, because `--follow` calls this every few seconds. */
   async replaceCoverage({ since, items }: Pick<Schemas['CoveragePage'], 'since' | 'items'>): Promise<void> {
-    await this.#database.query(
+    const changedGaps = await this.#database.query<{ span: string }>(
       `WITH listed AS (SELECT * FROM json_populate_recordset(NULL::coverage_gaps, $1)),
-         deleted AS (DELETE FROM coverage_gaps WHERE coverage_gaps::text NOT IN (SELECT listed::text FROM listed))
-       INSERT INTO coverage_gaps SELECT * FROM listed EXCEPT SELECT * FROM coverage_gaps`,
+         deleted AS (DELETE FROM coverage_gaps WHERE coverage_gaps::text NOT IN (SELECT listed::text FROM listed) RETURNING *),
+         inserted AS (INSERT INTO coverage_gaps SELECT * FROM listed EXCEPT SELECT * FROM coverage_gaps RETURNING *)
+       SELECT sync_span("from", NULL, "to", NULL) AS span FROM (TABLE deleted UNION TABLE inserted) AS changed WHERE brief_restart IS NOT TRUE`,
       serializeRows(items),
     )
+    if (changedGaps.length > 0) {
+      await this.#markGapOverlaps(
+        `${broadcastSpan} && ANY ($1::tstzrange[])`,
+        changedGaps.map(({ span }) => span),
+      )
+    }
     await this.#database.query('UPDATE sync_state SET coverage_since = $1', since)
   }
 
@@ -120,6 +144,12 @@ export class Tables {
     for (const table of ['sync_stale_rooms', 'rooms', ...broadcastTables]) {
       await this.#database.query(`DELETE FROM ${table} WHERE room_id = ANY ($1)`, roomIds)
     }
+  }
+
+  /** Derives `overlaps_gap` from the stored gaps, because `recordedSince` does not report the broadcasts that a gap has changed. */
+  async #markGapOverlaps(condition: string, ...values: unknown[]): Promise<void> {
+    const sql = `UPDATE broadcasts SET overlaps_gap = ${overlapsGap} WHERE ${condition} AND overlaps_gap IS DISTINCT FROM ${overlapsGap}`
+    await this.#database.query(sql, ...values)
   }
 
   async #markStale(selectRoomIds: string, ...values: unknown[]): Promise<void> {

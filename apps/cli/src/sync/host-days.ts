@@ -1,0 +1,114 @@
+/**
+ * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/totals. It is part of a migration, so change
+ * it with a new one. It reads only `broadcasts` and `on_air`, with the caller's privileges.
+ */
+export const createHostDays = String.raw`
+  -- If the clocks go back to midnight, PostgreSQL chooses the second midnight. The end of the day before finds the first.
+  CREATE FUNCTION sync_day_start(day date, zone text) RETURNS timestamptz LANGUAGE sql STABLE AS $$
+    SELECT least(day::timestamp AT TIME ZONE zone, (day - interval '1 ms') AT TIME ZONE zone + interval '1 ms')
+  $$;
+
+  CREATE FUNCTION host_days(zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0)
+  RETURNS TABLE (
+    key text, account text, day date, broadcasts bigint, seconds double precision, distinct_seconds double precision,
+    on_air_seconds double precision, viewers bigint, gifts_sent bigint, gift_coins bigint, gift_senders bigint, likes bigint,
+    without_statistics bigint, uncertain bigint, with_idle_time bigint, without_on_air bigint, still_open bigint,
+    with_on_air_warnings bigint, with_gaps bigint
+  )
+  -- The planner expects many days in each period, and would spend longer on compiling the query than on running it.
+  LANGUAGE plpgsql STABLE SET search_path FROM CURRENT SET jit = off AS $$
+  #variable_conflict use_column
+  DECLARE
+    searched_span tstzrange;
+  BEGIN
+    -- PostgreSQL reads +08:00 and UTC+8 as west of Greenwich, and an abbreviation such as CET as a fixed offset.
+    IF zone ~ '^[+-]([01]\d|2[0-3])(:?[0-5]\d)?$' THEN
+      zone := 'UTC' || translate(left(zone, 3), '+-', '-+') || ':' || CASE WHEN length(zone) > 3 THEN right(zone, 2) ELSE '00' END;
+    ELSIF zone IS NULL OR zone !~* '^(UTC|GMT|PRC|Etc/GMT[+-]?\d+|[a-z][a-z/_-]{4,})$' THEN
+      RAISE invalid_parameter_value USING MESSAGE = 'zone must be an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00';
+    END IF;
+    -- Rejects an unknown name even if there are no broadcasts.
+    PERFORM now() AT TIME ZONE zone;
+    IF first_day > last_day THEN
+      RAISE invalid_parameter_value USING MESSAGE = 'first_day must not be after last_day';
+    END IF;
+    IF EXISTS (SELECT FROM broadcasts WHERE seats_recorded IS NULL) THEN
+      RAISE 'The tables are being migrated. Let room-ledger sync finish, and try again.';
+    END IF;
+    -- A host's first seat can be dated a second before the broadcast.
+    searched_span := tstzrange(sync_day_start(first_day, zone), sync_day_start(last_day + 1, zone) + interval '1 second', '[]');
+
+    RETURN QUERY
+    WITH selected AS MATERIALIZED (
+      SELECT row_number() OVER () AS broadcast, room_id, life, status, owners, credited_owner, uncertain, includes_idle_time,
+        seats_recorded, overlaps_gap, on_air_warnings <> '{}' AS has_warnings, coalesce(statistics, '{}') = '{}' AS lacks_statistics,
+        total_viewers, total_gifts_sent, total_gift_coins, total_unique_gift_senders, total_likes_received,
+        known_start, known_start + seconds_at_least * interval '1 second' AS known_end,
+        ((coalesce(ended_at, (ended_within ->> 'by')::timestamptz) - interval '1 ms') AT TIME ZONE zone)::date AS end_day
+      FROM broadcasts, LATERAL (SELECT coalesce(started_at, (started_within ->> 'by')::timestamptz) AS known_start) AS start
+      WHERE sync_span(started_at, started_within, ended_at, ended_within) && searched_span
+        AND coalesce(seconds_at_least, greatest(0, extract(epoch FROM now() - known_start))) >= coalesce(min_seconds, 0)
+    ),
+    -- The periods in which an account certainly owned the room or was on air. A broadcast without any owner gets an unknown one.
+    periods AS (
+      SELECT broadcast, status, uncertain, includes_idle_time, seats_recorded, has_warnings, overlaps_gap,
+        is_owner, account COLLATE "C", since, coalesce(until, greatest(since, date_trunc('milliseconds', now()))) AS until
+      FROM selected, LATERAL (
+        SELECT true AS is_owner, account, coalesce(since, known_start) AS since, coalesce(until, known_end) AS until
+        FROM (SELECT) AS fallback
+        LEFT JOIN jsonb_to_recordset(owners) AS owner (account text, since timestamptz, until timestamptz)
+          ON coalesce(until, known_end, 'infinity') > coalesce(since, known_start)
+          OR coalesce(until, known_end) = coalesce(since, known_start) AND account IS NOT NULL
+        UNION ALL
+        SELECT false, account, coalesce(since, (since_within ->> 'by')::timestamptz), coalesce(until, (until_within ->> 'after')::timestamptz)
+        FROM on_air WHERE on_air.room_id = selected.room_id AND on_air.life = selected.life
+      ) AS period
+    ),
+    -- A period without a duration belongs to the day that contains it.
+    daily_periods AS (
+      SELECT periods.*, day, greatest(since, sync_day_start(day, zone)) AS day_since, least(until, sync_day_start(day + 1, zone)) AS day_until
+      FROM periods,
+        greatest((since AT TIME ZONE zone)::date, first_day) AS since_day,
+        least((greatest(since, until - interval '1 ms') AT TIME ZONE zone)::date, last_day) AS until_day,
+        LATERAL (SELECT since_day + generate_series(0, until_day - since_day) AS day) AS days
+    ),
+    -- new_time leaves out the time that the account's earlier periods of the same kind already cover.
+    measured_periods AS (
+      SELECT *, greatest(interval '0', day_until - greatest(day_since, max(day_until) OVER earlier)) AS new_time
+      FROM daily_periods
+      WINDOW earlier AS (PARTITION BY day, account, is_owner ORDER BY day_since ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+    ),
+    times AS (
+      SELECT day, account,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner) AS broadcasts,
+        extract(epoch FROM sum(day_until - day_since) FILTER (WHERE is_owner))::double precision AS seconds,
+        extract(epoch FROM sum(new_time) FILTER (WHERE is_owner))::double precision AS distinct_seconds,
+        extract(epoch FROM sum(new_time) FILTER (WHERE NOT is_owner))::double precision AS on_air_seconds,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner AND uncertain) AS uncertain,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner AND includes_idle_time) AS with_idle_time,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner AND NOT seats_recorded) AS without_on_air,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner AND status = 'live') AS still_open,
+        count(DISTINCT broadcast) FILTER (WHERE has_warnings) AS with_on_air_warnings,
+        count(DISTINCT broadcast) FILTER (WHERE overlaps_gap) AS with_gaps
+      FROM measured_periods GROUP BY day, account
+    ),
+    totals AS (
+      SELECT end_day AS day, credited_owner COLLATE "C" AS account, sum(total_viewers)::bigint AS viewers,
+        sum(total_gifts_sent)::bigint AS gifts_sent, sum(total_gift_coins)::bigint AS gift_coins,
+        sum(total_unique_gift_senders)::bigint AS gift_senders, sum(total_likes_received)::bigint AS likes,
+        count(*) FILTER (WHERE lacks_statistics) AS without_statistics
+      FROM selected WHERE end_day <@ daterange(first_day, last_day, '[]') GROUP BY 1, 2
+    )
+    SELECT concat(to_char(coalesce(times.day, totals.day)::timestamp, 'YYYY-MM-DD/'), coalesce(times.account, totals.account)),
+      coalesce(times.account, totals.account), coalesce(times.day, totals.day), coalesce(broadcasts, 0), coalesce(seconds, 0),
+      coalesce(distinct_seconds, 0), coalesce(on_air_seconds, 0), coalesce(viewers, 0), coalesce(gifts_sent, 0), coalesce(gift_coins, 0),
+      coalesce(gift_senders, 0), coalesce(likes, 0), coalesce(without_statistics, 0), coalesce(uncertain, 0), coalesce(with_idle_time, 0),
+      coalesce(without_on_air, 0), coalesce(still_open, 0), coalesce(with_on_air_warnings, 0), coalesce(with_gaps, 0)
+    -- Arrays are equal even if their element is NULL, which stands for an unknown owner.
+    FROM times FULL JOIN totals ON times.day = totals.day AND ARRAY[times.account] = ARRAY[totals.account]
+    ORDER BY 1;
+  END
+  $$;
+  COMMENT ON FUNCTION host_days(text, date, date, double precision) IS
+    'The pay statement: one row per account and day in a time zone, with times, totals, and warnings. Both days are included.';
+`

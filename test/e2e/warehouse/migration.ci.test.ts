@@ -1,0 +1,81 @@
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { migrations } from '../../../apps/cli/src/sync/migrations.js'
+import { activitySettings, importActivity } from '../../support/activity.js'
+import { startPostgres, type Postgres } from '../../support/postgres.js'
+import { startRequestHook } from '../../support/request-hook.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { openWarehouse, readExpectedTables, readPayStatement } from '../../support/warehouse.js'
+import { createWorld, type World } from '../../support/world.js'
+
+withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the tables of 0.4.0', () => {
+  let postgres: Postgres
+  let world: World
+  beforeAll(async () => {
+    postgres = await startPostgres()
+    world = await createWorld({ ...activitySettings, RECONCILE_RATE: '0' })
+    await importActivity(world, { hosts: 6, days: 4, includeGifts: false, until: Date.parse('2026-03-10') })
+    await using current = await openWarehouse(postgres, 'current')
+    await current.sync(world)
+  })
+  afterAll(() => Promise.all([world.close(), postgres.close()]))
+
+  /** Creates up-to-date tables with only the columns of 0.4.0. */
+  const openReleasedWarehouse = async (schema: string) => {
+    const warehouse = await openWarehouse(postgres, schema)
+    await warehouse.query(`CREATE SCHEMA ${schema}; ${migrations[0]}; DELETE FROM sync_state`)
+    for (const { tablename: table } of await warehouse.query('SELECT tablename FROM pg_tables WHERE schemaname = $1', schema)) {
+      await warehouse.query(
+        `INSERT INTO ${table} SELECT released.* FROM current.${table} AS stored, jsonb_populate_record(NULL::${table}, to_jsonb(stored)) AS released`,
+      )
+    }
+    await warehouse.query(`UPDATE sync_state SET format = 1, position = position - 'usesLease'`)
+    return warehouse
+  }
+
+  it('fills the new columns despite a kill, keeps views and grants, and gives no pay statement until then', async () => {
+    await using warehouse = await openReleasedWarehouse('shared')
+    await warehouse.query(`
+      CREATE VIEW report AS SELECT * FROM broadcasts;
+      CREATE ROLE analyst; GRANT USAGE ON SCHEMA shared TO analyst; GRANT SELECT ON report, broadcasts, on_air TO analyst;
+      CREATE PUBLICATION copy FOR TABLE sync_state, ownerships`)
+    const reportBefore = await warehouse.query('TABLE report ORDER BY room_id, life')
+    using hook = await startRequestHook(world.url, ({ pathname }) => pathname === '/v1/broadcasts' && program.kill('SIGKILL'))
+    const program = warehouse.start({ url: hook.url, secret: world.secret })
+    await program.ended
+    await expect(warehouse.readHostDays('UTC')).rejects.toThrow('being migrated')
+
+    await warehouse.sync(world)
+
+    expect(await warehouse.readTables()).toEqual(await readExpectedTables(world))
+    await warehouse.query('SET ROLE analyst')
+    expect(await warehouse.query('TABLE report ORDER BY room_id, life')).toEqual(reportBefore)
+    const week = ['Asia/Jakarta', '2026-03-05', '2026-03-11']
+    expect(await warehouse.readHostDays(...week)).toEqual(await readPayStatement(world, ...week))
+  })
+
+  it("comments every table and column, and keeps an analyst's comments", async () => {
+    await using warehouse = await openReleasedWarehouse('commented')
+    await warehouse.query(`COMMENT ON TABLE rooms IS 'Ours'; COMMENT ON COLUMN rooms.owner IS 'Ours'`)
+
+    await warehouse.sync(world)
+
+    const columns = await warehouse.query(`
+      SELECT table_name, column_name, obj_description(table_name::regclass) AS of_table,
+        col_description(table_name::regclass, ordinal_position) AS of_column
+      FROM information_schema.columns WHERE table_schema = 'commented'`)
+    expect(columns.filter((column) => !column.of_table || !column.of_column)).toEqual([])
+    expect(columns).toContainEqual({ table_name: 'rooms', column_name: 'owner', of_table: 'Ours', of_column: 'Ours' })
+  })
+
+  it('respects the lock of 0.4.0, and rejects its commits after the migration, because a pooler defeats that lock', async () => {
+    await using warehouse = await openReleasedWarehouse('locked')
+    const [{ position }] = await warehouse.query('SELECT position FROM sync_state')
+    await warehouse.query(`SELECT pg_advisory_lock(hashtextextended('room-ledger sync locked', 0))`)
+    expect(await warehouse.run(world)).toMatchObject({ code: 1, output: expect.stringContaining('already running') })
+
+    await warehouse.query('SELECT pg_advisory_unlock_all()')
+    await warehouse.sync(world)
+
+    await expect(warehouse.query('UPDATE sync_state SET position = $1', position)).rejects.toThrow('needs_a_newer_room_ledger')
+  })
+})
