@@ -2499,7 +2499,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
@@ -2544,7 +2551,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
@@ -2791,6 +2805,8 @@ export interface components {
       onAirWarnings: ('owner-never-seated' | 'report-missing')[]
       /** @description True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
       includesIdleTime: boolean
+      /** @description True if the broadcast may have been live during a coverage gap, other than a brief restart. It may then hide an owner change, or be two broadcasts with a break between them. A new gap does not change `recordedAt`. */
+      overlapsGap: boolean
       /** @description The part of `secondsAtLeast` that lies in the requested time range. Present only if the request specifies `from` or `to`. */
       secondsInRange?: number
       /** @description True if the broadcast ended after `from` and no later than `to`, so its `statistics` count toward the requested time range. Present only if the request specifies `from` or `to`. */
@@ -2850,7 +2866,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
@@ -2885,6 +2908,8 @@ export interface components {
       stillOpen: number
       /** @description The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
       withOnAirWarnings: number
+      /** @description The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host. */
+      withGaps: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
@@ -2905,7 +2930,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description The broadcasts during one step of a time series. */
     SeriesItem: {
@@ -2947,7 +2979,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description The callbacks that arrived in one minute. */
     Minute: {
@@ -3047,19 +3086,22 @@ export interface components {
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
     }
+    ListedCoverageGap: {
+      /** @description Present for a clean restart of under a minute. */
+      briefRestart?: boolean
+      from: string
+      /** @description Null while the gap continues. */
+      to: string | null
+      /** @enum {string} */
+      cause: 'restored' | 'instance-silent' | 'not-running' | 'not-arriving' | 'declared' | 'rejecting'
+    }
     CoveragePage: {
       /**
        * Format: date-time
        * @description When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered.
        */
       since: string | null
-      items: {
-        from: string
-        /** @description Null while the gap continues. */
-        to: string | null
-        /** @enum {string} */
-        cause: 'restored' | 'instance-silent' | 'not-running' | 'not-arriving' | 'declared' | 'rejecting'
-      }[]
+      items: components['schemas']['ListedCoverageGap'][]
       nextCursor: string | null
     }
     ForwardsItem: {
@@ -4247,7 +4289,14 @@ export interface components {
         count: number
         /** @description How much of the period lies in a gap, rounded up. */
         seconds: number
+        /** @description How many of the gaps are clean restarts of under a minute. */
+        briefRestarts: number
       }
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     FoundRoom: {
       roomName: string | null
@@ -4755,6 +4804,11 @@ export interface components {
      * @example 1
      */
     'Ledger-Brief-Restarts': number
+    /**
+     * @description When coverage was first recorded, if `from` or `at` is earlier.
+     * @example 2025-12-26T17:29:16.000Z
+     */
+    'Ledger-Covered-Since': string
     /**
      * @description The preferences in `Prefer` that were honored.
      * @example wait=10
@@ -5728,6 +5782,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6743,6 +6798,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6755,6 +6811,7 @@ export interface operations {
            *             "owner-never-seated"
            *           ],
            *           "includesIdleTime": true,
+           *           "overlapsGap": true,
            *           "roomId": "live-42",
            *           "life": 1,
            *           "roomName": "Evening show",
@@ -6852,6 +6909,7 @@ export interface operations {
           | 'withoutOnAir'
           | 'stillOpen'
           | 'withOnAirWarnings'
+          | 'withGaps'
           | '-key'
           | '-seconds'
           | '-distinctSeconds'
@@ -6868,6 +6926,7 @@ export interface operations {
           | '-withoutOnAir'
           | '-stillOpen'
           | '-withOnAirWarnings'
+          | '-withGaps'
       }
       header?: {
         /**
@@ -6887,6 +6946,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6909,7 +6969,8 @@ export interface operations {
            *           "onAirSeconds": 1,
            *           "withoutOnAir": 1,
            *           "stillOpen": 1,
-           *           "withOnAirWarnings": 1
+           *           "withOnAirWarnings": 1,
+           *           "withGaps": 1
            *         }
            *       ],
            *       "nextCursor": null
@@ -6971,6 +7032,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9506,6 +9568,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9561,6 +9624,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9628,6 +9692,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9727,6 +9792,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9944,6 +10010,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -10006,6 +10073,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
