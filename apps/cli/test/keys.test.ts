@@ -6,6 +6,7 @@ import { openApiKeys } from '#platform/settings'
 import { callProgram } from '../../../test/support/call-program.js'
 import { buildKeyEntry } from '../../../test/support/keys-file.js'
 import { readKeyEntries, updateKeyEntries } from '../src/keys/keys-file.js'
+import { createTrialKey } from '../src/serve/sandbox-mode.js'
 
 let directory: string
 let file: string
@@ -59,6 +60,21 @@ it('does not overwrite an invalid API keys file', async () => {
 
 it('reports an error that mentions API_KEYS_FILE if that variable is not set', async () => {
   expect(await callProgram(['keys', 'list'], {}, directory)).toMatchObject({ code: 1, stderr: expect.stringContaining('API_KEYS_FILE') })
+})
+
+it.each(['support', 'try'])('adds the key %s to the demo, which keeps it and its own key when it starts again', async (id) => {
+  const demo = await createTrialKey(join(directory, 'data'))
+  const { stdout } = await callProgram(['keys', 'add', id, '--scopes', 'rooms:read'], {}, directory)
+  await createTrialKey(join(directory, 'data'))
+
+  const keys = openApiKeys(demo.file, { isSandbox: true })
+  expect([keys.verify(demo.secret)?.id, keys.verify(stdout.trim())?.id]).toEqual(['demo-key', id])
+})
+
+it("does not use the demo's keys file if a vendor is configured", async () => {
+  await createTrialKey(join(directory, 'data'))
+  const { stderr } = await callProgram(['keys', 'list'], { LIVE_BASE_URL: 'http://127.0.0.1' }, directory)
+  expect(stderr).toContain('API_KEYS_FILE is not set')
 })
 
 it('waits until another command has finished changing the API keys file', async () => {

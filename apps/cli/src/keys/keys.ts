@@ -1,9 +1,9 @@
 import { hash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { createSettingsReader, scopes as knownScopes, SettingsError } from '#platform/settings'
+import { createSettingsReader, isVendorConfigured, scopes as knownScopes, SettingsError, type Environment } from '#platform/settings'
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { formatTable, print, printError, UserError } from '../run-command.js'
-import { readEnv } from '../settings.js'
+import { readEnv, withSandboxDefaults } from '../settings.js'
 import { readKeyEntries, updateKeyEntries, warnIfServiceRejects, type KeyEntry } from './keys-file.js'
 
 interface KeysOptions {
@@ -81,15 +81,16 @@ const assertKeyExists = (entries: readonly KeyEntry[], id: string, file: string)
 }
 
 /**
- * Returns the path of the API keys file. No setting other than `API_KEYS_FILE` is read, so keys can be created before the setup is
+ * Returns the path of the API keys file. No setting other than `API_KEYS_FILE` is needed, so keys can be created before the setup is
  * complete.
  */
 const findKeysFile = (options: KeysOptions): string => {
   if (options.file !== undefined) {
     return options.file
   }
-  const { path, problems } = createSettingsReader(readEnv())
-  const file = path('API_KEYS_FILE')
+  const env = readEnv()
+  const { path, problems } = createSettingsReader(env)
+  const file = path('API_KEYS_FILE') ?? findDemoKeysFile(env)
   if (problems.length > 0) {
     throw new SettingsError(problems)
   }
@@ -97,6 +98,12 @@ const findKeysFile = (options: KeysOptions): string => {
     throw new UserError('API_KEYS_FILE is not set. Set it to a path such as keys.json, in the environment or in .env, or pass --file.')
   }
   return file
+}
+
+/** Returns the file that sandbox mode created on its first start, unless the service now uses a real vendor. */
+const findDemoKeysFile = (env: Environment): string | undefined => {
+  const file = withSandboxDefaults(env).API_KEYS_FILE
+  return !isVendorConfigured(env) && existsSync(file) ? file : undefined
 }
 
 const findExistingKeysFile = (options: KeysOptions): string => {

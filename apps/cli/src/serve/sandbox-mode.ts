@@ -14,6 +14,7 @@ import {
   type Environment,
   type Settings,
 } from '#platform/settings'
+import { updateKeyEntries } from '../keys/keys-file.js'
 import { withSandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
@@ -103,9 +104,9 @@ const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'adm
 
 /**
  * Creates an API key for sandbox mode on the first start and reuses it afterward. The secret is stored in the data directory and is
- * readable only by the current user. The API keys file contains only a hash of the secret.
+ * readable only by the current user. The API keys file contains only a hash of the secret, and keeps any keys that the user added.
  */
-const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
+export const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
   await mkdir(dataDir, { recursive: true })
   const secretFile = join(dataDir, 'sandbox-api-key')
   const secret = await readFile(secretFile, 'utf8').then(
@@ -117,9 +118,11 @@ const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: 
     },
   )
   const file = join(dataDir, 'sandbox-api-keys.json')
-  // A directory from 0.3.0 or earlier keeps its key's ID, because webhooks and idempotency keys belong to that ID.
-  const id = (await readFile(file, 'utf8').catch(() => '')).includes('"try"') ? 'try' : 'demo-key'
-  const keys = [{ id, sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }]
-  await writeFile(file, `${JSON.stringify(keys, null, 2)}\n`, { mode: 0o600 })
+  await updateKeyEntries(file, (entries) => {
+    // A directory from 0.3.0 or earlier keeps its key's ID, because webhooks and idempotency keys belong to that ID.
+    const id = entries[0]?.id === 'try' ? 'try' : 'demo-key'
+    const trialKey = { id, sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }
+    return [trialKey, ...entries.filter((entry) => entry.id !== id)]
+  })
   return { file, secret }
 }
