@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { Command, Option } from 'commander'
 import { groupCommands } from './help-groups.js'
+import { resolveManualPaths } from './help-manual.js'
 import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
@@ -278,5 +279,5 @@ export const createProgram = (): Command => {
   addWebhookCommand('attempts <name>', 'Show recent delivery attempts, newest first').action(webhookAction('listWebhookAttempts'))
   addWebhookCommand('delete <name>', 'Delete a webhook').action(webhookAction('deleteWebhook'))
 
-  return groupCommands(program)
+  return groupCommands(resolveManualPaths(program))
 }
