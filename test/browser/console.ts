@@ -1,15 +1,22 @@
 import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { AxeResults } from 'axe-core'
 import type { Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect } from 'vitest'
+import { updateKeyEntries } from '../../apps/cli/src/keys/keys-file.js'
+import { eventually } from '../support/eventually.js'
+import { buildKeyEntry } from '../support/keys-file.js'
 import { findProgramPath } from '../support/required-programs.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
+interface Setup {
+  readonly browser: TestBrowser
+  readonly world: World
+}
+
 /** Starts Chromium and a service for the enclosing `describe` block. The returned object is populated in `beforeAll`. */
-export const setUpBrowserAndService = (
-  ...settings: Parameters<typeof createWorld>
-): { readonly browser: TestBrowser; readonly world: World } => {
+export const setUpBrowserAndService = (...settings: Parameters<typeof createWorld>): Setup => {
   const setup = {} as { browser: TestBrowser; world: World }
   beforeAll(async () => {
     setup.browser = await startBrowser(findProgramPath('chromium')!)
@@ -36,6 +43,29 @@ export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<Wo
   await page.goto(`${url}${path}#key=${secret}`)
   await page.getByRole('navigation').waitFor()
   return page
+}
+
+/** The roles in docs/reference/console.md. */
+export const scopesByRole = {
+  analyst: ['rooms:read'],
+  support: ['rooms:read', 'rooms:command'],
+  developer: ['rooms:read', 'events:read'],
+  auditor: ['audit:read'],
+  investigator: ['rooms:read', 'audit:read'],
+  counsel: ['audit:hold'],
+  operator: ['rooms:read', 'admin'],
+}
+export type Role = keyof typeof scopesByRole
+
+/** Opens the console with an API key that is named after a role and has only its scopes. Use the narrowest role that should pass. */
+export const openConsoleAs = async (role: Role, { browser, world }: Setup, path?: string): Promise<Page> => {
+  const roleKeys = Object.entries(scopesByRole).map(([id, scopes]) => buildKeyEntry(`${id}-${world.secret}`, scopes, id))
+  const listKeyIds = async (): Promise<string[]> => (await world.api('get', '/v1/keys')).body.items.map(({ id }) => id)
+  if (!(await listKeyIds()).includes(role)) {
+    await updateKeyEntries(join(world.directory, 'keys.json'), (keys) => [...keys, ...roleKeys])
+    await eventually(listKeyIds, (ids) => ids.includes(role))
+  }
+  return openConsole(browser, { url: world.url, secret: `${role}-${world.secret}` }, path)
 }
 
 /** Returns the submit button of the open dialog. */

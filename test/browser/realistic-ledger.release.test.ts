@@ -94,14 +94,13 @@ withRequiredPrograms(['chromium'], 'the console with a realistic ledger', () => 
       await region('Broadcasts').getByText('owner not seated').waitFor()
     })
 
-    it("dates a room's broadcasts, marks handovers and imports, and offers its report and evidence", async () => {
+    it("dates a room's broadcasts, marks handovers and imports, and offers its evidence", async () => {
       const { roomId, life } = (await get('/v1/owner-changes')).items.find((change) => change.life > 1)
       await open(`/rooms/${encodeURIComponent(roomId)}`)
       await region('Owner trail').getByText('Imported').first().waitFor()
       const picker = page.getByLabel('Broadcast', { exact: true })
       expect(await picker.locator(`[value="${life}"]`).textContent()).toMatch(/^Broadcast \d+ · \d+ \w+ \d{4}, \d\d:\d\d · \d+ handover/)
       const getHref = async (name: string) => (await page.getByRole('link', { name }).getAttribute('href'))!
-      await setup.world.api('get', await getHref('Printable report')).expect(200)
       expect(await getHref('Prepare evidence')).toContain('/audit/evidence?roomId=')
       await picker.selectOption('All broadcasts')
       const { items } = await get(`/v1/rooms/${encodeURIComponent(roomId)}/owners`)

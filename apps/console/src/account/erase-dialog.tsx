@@ -2,7 +2,7 @@ import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-quer
 import { Link } from '@tanstack/react-router'
 import { useEffect, useState } from 'react'
 import { api, apiClient, toProblem, type Schemas } from '../api/client.js'
-import { Checkbox, Dialog, Field, Form, SubmitButton } from '../components/form.js'
+import { Checkbox, Dialog, Field, DialogForm, SubmitButton } from '../components/form.js'
 import { AccountLink, RoomLink } from '../components/inline.js'
 import { Button, ErrorNotice, Notice, QueryResult } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -78,7 +78,8 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   return (
     <Dialog title={title} onClose={onClose}>
       <QueryResult query={preview}>{(dryRun) => <DryRun dryRun={dryRun} policy={mentions} onPolicyChange={setMentions} />}</QueryResult>
-      <Form
+      <DialogForm
+        error={erasure.error}
         onSubmit={(read) =>
           canErase && erasure.mutate({ headers: { Prefer: 'respond-async' }, body: { account, mentions, reason: read('reason') } })
         }
@@ -92,6 +93,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
         />
         <Field
           label={commands.typeToConfirm(account)}
+          name="confirm"
           value={confirmation}
           required
           onChange={({ target }) => setConfirmation(target.value)}
@@ -101,7 +103,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
           <SubmitButton label={texts.title} isDangerous disabled={!canErase} />
           <Button label={cancel} onClick={onClose} />
         </div>
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

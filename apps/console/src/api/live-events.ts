@@ -97,6 +97,20 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<StreamListe
   }, [canReadEvents, filter])
 }
 
+const pollIntervalMs = 4_000
+
+/** Calls `poll` regularly while the tab is visible, if the user's scopes do not allow `useLiveEvents`. */
+export const usePollingWithoutFeed = (poll: () => unknown): void => {
+  const canReadEvents = useHasScope()('events:read')
+  const handleTick = useEffectEvent(() => document.hidden || poll())
+  useEffect(() => {
+    if (!canReadEvents) {
+      const timer = setInterval(() => handleTick(), pollIntervalMs)
+      return () => clearInterval(timer)
+    }
+  }, [canReadEvents])
+}
+
 const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '/v1/operations/{operationId}']
 
 /**
@@ -133,7 +147,7 @@ export const createBatcher = <Item>(delayMs: number, processBatch: (items: reado
   }
 }
 
-/** Refetches a room whenever the event feed reports a change to it. Its history and owner queries then refetch automatically. */
+/** Refetches a room whenever it may have changed. Its history and owner queries then refetch automatically. */
 export const useLiveRoom = (roomId: string): void => {
   const queryClient = useQueryClient()
   const refresh = useMemo(
@@ -141,4 +155,5 @@ export const useLiveRoom = (roomId: string): void => {
     [queryClient, roomId],
   )
   useLiveEvents({ onEvent: refresh, onOpen: () => refresh(undefined), filter: `roomId=${encodeURIComponent(roomId)}` })
+  usePollingWithoutFeed(() => queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(roomId) }, { cancelRefetch: false }))
 }

@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { Dialog, Field, Form, SubmitButton } from '../components/form.js'
+import { Dialog, Field, DialogForm, SubmitButton } from '../components/form.js'
 import { Button, ErrorNotice, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -43,14 +43,14 @@ const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
   return (
     <Dialog title={texts.acknowledge} onClose={onClose}>
       <p>{texts.acknowledgeDetail}</p>
-      <Form onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
+      <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
         <Field label={fields.reason} name="reason" required maxLength={500} />
         <ErrorNotice error={error} />
         <div className="row">
           <SubmitButton label={texts.acknowledge} disabled={isPending} />
           <Button label={cancel} onClick={onClose} />
         </div>
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

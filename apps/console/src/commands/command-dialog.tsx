@@ -1,7 +1,7 @@
-import { useRef, useState, type ReactNode } from 'react'
+import { useState, type ReactNode } from 'react'
 import { toProblem, type Schemas } from '../api/client.js'
 import { useSession } from '../api/session.js'
-import { Dialog, Field, Form, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
+import { Dialog, Field, DialogForm, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, Notice } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
@@ -24,7 +24,6 @@ interface CommandDialogProps {
 export const CommandDialog = ({ title, room, command, isDangerous, reason, children, onClose, onSent }: CommandDialogProps) => {
   const { commands: texts, fields, cancel } = useUiStrings()
   const user = useSession().data?.user
-  const form = useRef<HTMLFormElement>(null)
   const [seenRoom, setSeenRoom] = useState(room)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
@@ -44,22 +43,22 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
     setUnchanged(commands.length === 0)
     return commands
   }
-  const send = (read: FieldReader) => {
-    const commands = buildCommands(new FormData(form.current!))
+  const send = (read: FieldReader, form: HTMLFormElement) => {
+    const commands = buildCommands(new FormData(form))
     if (commands.length > 0) {
       mutate({ commands, seenRoom, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (
     <Dialog title={title} onClose={onClose}>
-      <Form ref={form} onSubmit={send} onChange={() => setCurl('')}>
+      <DialogForm error={error} onSubmit={send} onChange={() => setCurl('')}>
         {children}
         <Field label={fields.reason} name="reason" maxLength={500} defaultValue={reason ?? ''} />
         {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}
         {isUnchanged && <Notice title={texts.unchanged} role="alert" />}
         {isConflict ? (
           <Notice title={texts.conflict} role="alert">
-            {texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')}
+            {room?.status === 'destroyed' ? texts.conflictDestroyed : texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')}
           </Notice>
         ) : (
           <ErrorNotice error={error} />
@@ -73,9 +72,9 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
           )}
           <Button label={cancel} onClick={onClose} />
           <Button
-            kind="plain"
+            className="plain desktop-only"
             label={texts.showCurl}
-            onClick={() => setCurl(buildCommands(new FormData(form.current!)).map(formatAsCurl).join('\n'))}
+            onClick={({ currentTarget }) => setCurl(buildCommands(new FormData(currentTarget.form!)).map(formatAsCurl).join('\n'))}
           />
         </div>
         {curl && (
@@ -84,7 +83,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
             <CopyButton text={curl} />
           </>
         )}
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

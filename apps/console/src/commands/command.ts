@@ -109,7 +109,7 @@ export const useSendCommands = (onSent: (operations: readonly Operation[]) => vo
   const queryClient = useQueryClient()
   const lastSubmission = useRef({ text: '', key: '' })
   return useMutation<readonly Operation[], Problem | TypeError, Submission>({
-    mutationFn: (submission) => {
+    mutationFn: async (submission) => {
       const text = JSON.stringify([submission.commands, submission.onBehalfOf])
       if (lastSubmission.current.text !== text) {
         lastSubmission.current = { text, key: createIdempotencyKey() }
@@ -117,7 +117,21 @@ export const useSendCommands = (onSent: (operations: readonly Operation[]) => vo
       const requests = submission.commands.map((command, index) =>
         sendCommand(command, submission, `${lastSubmission.current.key}-${index}`),
       )
-      return Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
+      try {
+        return await Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
+      } catch (error) {
+        const { status, vendor } = toProblem(error)
+        if (status === 412 && submission.seenRoom) {
+          // The dialog describes the conflict from the cached room, so that room must be current first.
+          const queryKey = ['get', '/v1/rooms/{roomId}', { params: { path: { roomId: submission.seenRoom.roomId } } }]
+          await queryClient.refetchQueries({ queryKey, exact: true }, { throwOnError: true })
+        }
+        if (vendor && requests.length === 1) {
+          // The same key would only repeat the vendor's rejection.
+          lastSubmission.current.text = ''
+        }
+        throw error
+      }
     },
     onSuccess: (operations) => {
       queryClient.setQueryData<readonly Operation[]>(startedOperationsKey, (previous = []) => [...previous, ...operations])

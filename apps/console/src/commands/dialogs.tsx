@@ -109,19 +109,25 @@ const infoFields = [
   ['coverUrl', 'text'],
   ['isPublicVisible', 'boolean'],
   ['isMessageDisabled', 'boolean'],
-  ['takeSeatMode', ['FreeToTake', 'ApplyToTake']],
+  ['takeSeatMode', 'seatMode'],
 ] as const
 
 const asText = (value: unknown): string => (value === null || value === undefined ? '' : String(value))
 
+/** Accepts full-width digits. Any other text is sent unchanged, so that the service names the field in its error. */
+const parseInteger = (text: string): number | string => {
+  const digits = text.normalize('NFKC').trim()
+  return /^[+-]?\d+$/.test(digits) ? Number(digits) : text
+}
+
 const parseField = (kind: (typeof infoFields)[number][1], text: string): unknown => {
   if (kind === 'number') {
-    return Number(text)
+    return parseInteger(text)
   }
   if (kind === 'boolean') {
     return text === 'true'
   }
-  return kind === 'numbers' ? (text.match(/[^\s,]+/g) ?? []).map(Number) : text
+  return kind === 'numbers' ? (text.match(/[^\s,;，；、]+/g) ?? []).map(parseInteger) : text
 }
 
 /** Returns the form fields whose values differ from the room's. A cleared number field counts as unchanged. */
@@ -143,10 +149,13 @@ const InfoFields = ({ info, omitField }: { readonly info: RoomInfo; readonly omi
     .filter(([name]) => name !== omitField)
     .map(([name, kind]) => {
       const [label, value] = [texts.fields[name], asText(info[name])]
-      if (kind !== 'boolean' && typeof kind === 'string') {
-        return <Field key={name} label={label} name={name} type={kind === 'number' ? 'number' : 'text'} defaultValue={value} />
+      if (kind !== 'boolean' && kind !== 'seatMode') {
+        const placeholder = name === 'category' ? texts.commands.categoryPlaceholder : undefined
+        // A phone's numeric keypad has no minus sign or comma, which the other number fields need.
+        const inputMode = name === 'maxMemberCount' ? 'numeric' : 'text'
+        return <Field key={name} label={label} name={name} inputMode={inputMode} placeholder={placeholder} defaultValue={value} />
       }
-      const options = kind === 'boolean' ? { true: texts.yes, false: texts.no } : Object.fromEntries(kind.map((option) => [option, option]))
+      const options = kind === 'boolean' ? { true: texts.yes, false: texts.no } : texts.seatModes
       return (
         <label key={name}>
           {label}

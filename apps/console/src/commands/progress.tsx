@@ -3,9 +3,10 @@ import { useEffect, useState, type ReactNode } from 'react'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { createRoomQueryPredicate } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
-import { Button, TextLines } from '../components/page.js'
-import { Badge, getFieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
+import { Button } from '../components/page.js'
+import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
 import { CommandDialog } from './command-dialog.js'
 import { ConfirmRoomIdField } from './dialogs.js'
@@ -117,12 +118,11 @@ export const OperationParameters = ({ operation: { parameters } }: { readonly op
   const { fields } = useUiStrings()
   return (
     <span className="changes">
-      <TextLines
-        className="quiet small"
-        lines={Object.entries(parameters).map(
-          ([name, value]) => `${getFieldLabel(fields, name)}: ${[value].flat().map(String).join(', ')}`,
-        )}
-      />
+      {Object.entries(parameters).map(([name, value]) => (
+        <span key={name} className="quiet small">
+          {getFieldLabel(fields, name)}: <FieldValue field={name} value={value} />
+        </span>
+      ))}
     </span>
   )
 }

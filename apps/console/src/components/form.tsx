@@ -1,7 +1,15 @@
 import { X } from 'lucide-react'
-import { useId, useLayoutEffect, useRef, type ComponentProps, type ReactNode } from 'react'
+import { use, useId, useLayoutEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { createPortal } from 'react-dom'
+import { toProblem } from '../api/client.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import {
+  describeFieldErrors,
+  describeInvalidInput,
+  describeVendorFieldErrors,
+  FieldErrorsContext,
+  type FieldErrors,
+} from './field-errors.js'
 import { Button, ErrorNotice } from './page.js'
 
 /** Returns the trimmed value of a form field. */
@@ -27,16 +35,72 @@ export const Form = ({ onSubmit, ...props }: FormProps) => (
   />
 )
 
+interface DialogFormProps extends Omit<FormProps, 'ref'> {
+  /** The error of the last submission. Also render it with `ErrorNotice`, which shows the part that belongs to no field. */
+  readonly error: unknown
+}
+
+/** Scrolls to the first input that has an error, or else to the form's error notice. On a phone, either may be off the screen. */
+const revealError = (form: HTMLFormElement, [input]: readonly HTMLInputElement[]): void => {
+  input?.closest('details')?.setAttribute('open', '')
+  input?.focus()
+  const target = input ?? form.querySelector('[role=alert]')
+  target?.scrollIntoView({ block: 'center' })
+}
+
+/** A form that shows errors below their fields, whether the browser, the service, or the vendor found them. */
+export const DialogForm = ({ error, onSubmit, ...props }: DialogFormProps) => {
+  const texts = useUiStrings()
+  const form = useRef<HTMLFormElement>(null)
+  const [fieldErrors, setFieldErrors] = useState<FieldErrors>(new Map())
+  useLayoutEffect(() => {
+    const problem = toProblem(error)
+    const messages = new Map([...describeFieldErrors(problem, texts), ...describeVendorFieldErrors(problem, texts)])
+    const inputs = [...form.current!.querySelectorAll('input')].filter(({ name }) => messages.has(name))
+    setFieldErrors(new Map(inputs.map(({ name }) => [name, messages.get(name)!])))
+    revealError(form.current!, inputs)
+  }, [error, texts])
+  const submit = (read: FieldReader, element: HTMLFormElement) => {
+    const inputs = [...element.querySelectorAll<HTMLInputElement>('input:invalid')]
+    if (inputs.length === 0) {
+      return onSubmit?.(read, element)
+    }
+    setFieldErrors(new Map([...fieldErrors, ...inputs.map((input) => [input.name, describeInvalidInput(input, texts)] as const)]))
+    revealError(element, inputs)
+  }
+  const clearError = ({ name }: HTMLInputElement) => {
+    if (fieldErrors.get(name)) {
+      setFieldErrors(new Map(fieldErrors).set(name, ''))
+    }
+  }
+  return (
+    <FieldErrorsContext value={fieldErrors}>
+      <Form {...props} ref={form} noValidate onSubmit={submit} onInput={({ target }) => clearError(target as HTMLInputElement)} />
+    </FieldErrorsContext>
+  )
+}
+
 interface FieldProps extends ComponentProps<'input'> {
   readonly label: ReactNode
 }
 
-export const Field = ({ label, ...input }: FieldProps) => (
-  <label>
-    {label}
-    <input autoComplete="off" {...input} />
-  </label>
-)
+export const Field = ({ label, ...input }: FieldProps) => {
+  const error = use(FieldErrorsContext).get(input.name ?? '')
+  const errorId = useId()
+  return (
+    <>
+      <label>
+        {label}
+        <input autoComplete="off" {...input} {...(error && { 'aria-invalid': true, 'aria-describedby': errorId })} />
+      </label>
+      {error && (
+        <p id={errorId} className="input-error bad" aria-live="polite">
+          {error}
+        </p>
+      )}
+    </>
+  )
+}
 
 /** A checkbox followed by its label. */
 export const Checkbox = ({ label, ...input }: FieldProps) => (

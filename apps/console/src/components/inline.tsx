@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router'
 import { TriangleAlert, type LucideIcon } from 'lucide-react'
 import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import { CopyableText, CopyButton } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
@@ -108,7 +109,7 @@ export const isEmptyValue = (value: unknown): boolean =>
   value === null || value === undefined || value === '' || (Array.isArray(value) && value.length === 0)
 
 /** Formats the value of a room property for display. */
-export const FieldValue = ({ value }: { readonly value: unknown }) => {
+export const FieldValue = ({ field, value }: { readonly field?: string | undefined; readonly value: unknown }) => {
   const texts = useUiStrings()
   if (isEmptyValue(value)) {
     return <span className="quiet">–</span>
@@ -116,12 +117,11 @@ export const FieldValue = ({ value }: { readonly value: unknown }) => {
   if (typeof value === 'boolean') {
     return value ? texts.yes : texts.no
   }
+  if (field === 'takeSeatMode') {
+    return getFieldLabel(texts.seatModes, String(value))
+  }
   return Array.isArray(value) ? value.join(', ') : String(value)
 }
-
-/** Returns a field's translated label, or its API name if it has no translation. */
-export const getFieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
-  Object.hasOwn(names, field) ? names[field]! : field
 
 interface DescriptionItemProps {
   readonly name: string

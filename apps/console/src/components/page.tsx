@@ -1,9 +1,11 @@
 import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
-import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
+import { use, useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { canRetry, isNotCaughtUp, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
-import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { getFieldLabel, omitManualPaths } from '../texts/format.js'
+import { describeFieldErrors, FieldErrorsContext } from './field-errors.js'
 
 interface PageProps {
   readonly title: string
@@ -97,19 +99,22 @@ export const noticeIcons = { good: CircleCheck, warn: TriangleAlert, bad: Circle
 interface NoticeProps {
   readonly title: string
   readonly children?: ReactNode
+  /** Block content, which the paragraph around `children` cannot contain. */
+  readonly footer?: ReactNode
   /** Set to `alert` to make screen readers announce the notice immediately. */
   readonly role?: 'alert'
   readonly tone?: keyof typeof noticeIcons
 }
 
 /** A message box with a title and optional details. */
-export const Notice = ({ title, children, role, tone = role ? 'bad' : 'info' }: NoticeProps) => {
+export const Notice = ({ title, children, footer, role, tone = role ? 'bad' : 'info' }: NoticeProps) => {
   const Icon = noticeIcons[tone]
   return (
     <div className={`notice ${tone}`} role={role}>
       <Icon />
       <strong>{title}</strong>
       {children && <p>{children}</p>}
+      {footer}
     </div>
   )
 }
@@ -132,7 +137,10 @@ export const EmptyState = ({ title, icon: Icon, children }: EmptyStateProps) => 
 
 /** Shows the service's error message and the request ID for finding it in the logs. Renders nothing if there is no error. */
 export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; readonly onRetry?: () => unknown }) => {
-  const texts = useUiStrings().states
+  const strings = useUiStrings()
+  const { states: texts, problems, fields } = strings
+  const { language } = usePreferences()
+  const shownFields = use(FieldErrorsContext)
   if (!error) {
     return null
   }
@@ -144,16 +152,27 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
       </Notice>
     )
   }
-  const { status, title, detail, errors = {}, requestId } = toProblem(error)
-  const fieldErrors = Object.entries(errors).map(([field, messages]) =>
-    messages.map((message) => (message.startsWith(field) ? message : `${field}: ${message}`)).join('; '),
-  )
+  const problem = toProblem(error)
+  const { type, status, title, detail, vendor, requestId } = problem
   const titlesByStatus: Readonly<Record<number, string>> = { 0: texts.unreachable, 403: texts.forbidden }
+  const isTranslated = language !== 'en'
+  const originalMessage = omitManualPaths(detail ?? '')
+  const fieldLines = [...describeFieldErrors(problem, strings)]
+    .filter(([field]) => !shownFields.has(field))
+    .map(([field, message]) => `${getFieldLabel(fields, field)}: ${message}`)
+  // If there are field errors, the message only repeats the first one.
+  const hasFieldErrors = shownFields.size > 0 || fieldLines.length > 0
+  const message = isTranslated ? vendor && problems.vendorError(vendor) : originalMessage
+  const footer = isTranslated && originalMessage && (
+    <details>
+      <summary>{problems.originalMessage}</summary>
+      <p lang="en">{originalMessage}</p>
+    </details>
+  )
   return (
-    <Notice role="alert" title={titlesByStatus[status] ?? title}>
-      {/* Omit `detail` if there are field errors, because it repeats the first one. */}
-      {status === 0 ? texts.unreachableDetail : fieldErrors.length === 0 && detail}
-      <TextLines lines={fieldErrors} />
+    <Notice role="alert" title={titlesByStatus[status] ?? problems.title(type, title)} footer={footer}>
+      {status === 0 ? texts.unreachableDetail : !hasFieldErrors && message}
+      <TextLines lines={fieldLines} />
       {requestId && <span className="line quiet">{texts.requestId(requestId)}</span>}
       {onRetry && canRetry(error) && <Button label={texts.retry} onClick={() => void onRetry()} />}
     </Notice>

@@ -1,8 +1,8 @@
 import type { OnAirReport, RoomEvent } from '#room'
 import type { Schemas } from '../api/client.js'
-import { getFieldLabel } from '../components/inline.js'
 import { markName } from '../components/sentence.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 
 /** The event data fields that are used to summarize an event. Each event type has only some of them. */
 export interface EventData {
@@ -20,7 +20,7 @@ export interface EventData {
   readonly parameters?: { readonly newOwner?: string }
   readonly requestedBy?: Schemas['Requester']
   readonly reason?: string
-  readonly vendor?: { readonly errorInfo?: string }
+  readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string }
 }
 
 /** The parts that stored events and feed events have in common. */
@@ -54,7 +54,7 @@ const maxNamedFields = 3
 
 /** Returns functions that describe an event's type, actor, and content. Display the descriptions with `Sentence`. */
 export const useEventDescriptions = () => {
-  const { eventTypes, eventSummaries: texts, actor: actorTexts, fields } = useUiStrings()
+  const { eventTypes, eventSummaries: texts, actor: actorTexts, fields, problems } = useUiStrings()
 
   const describeActor = (actor: Schemas['Actor'] | undefined): string => {
     if (!actor) {
@@ -109,7 +109,7 @@ export const useEventDescriptions = () => {
       case 'OwnerChangeRequested':
         return texts[type](who, markName(data.parameters?.newOwner ?? '–'))
       case 'RequestRejected':
-        return texts[type](data.vendor?.errorInfo)
+        return texts[type](problems.vendorError(data.vendor ?? {}))
       case 'RequestAccepted':
       case 'RequestUnresolved':
       case 'SubjectErased':

@@ -4,7 +4,7 @@ import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
 import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Dialog, Field, Form } from '../components/form.js'
+import { Dialog, Field, DialogForm } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -201,13 +201,13 @@ const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose('/v1/consumers', onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
-      <Form onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
+      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
         <ErrorNotice error={error} />
         <div className="row">
           <button type="submit">{feed.seek}</button>
         </div>
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

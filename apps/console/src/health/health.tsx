@@ -5,8 +5,9 @@ import { api, type Schemas } from '../api/client.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
-import { Badge, DescriptionItem, getFieldLabel, RoomLink } from '../components/inline.js'
+import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel, omitManualPaths } from '../texts/format.js'
 import { RetentionPauseNotice } from '../privacy/retention-pause.js'
 
 interface StatusProps {
@@ -253,7 +254,7 @@ export const ProductionChecklistPage = () => {
                     )}
                     <p>
                       <strong>{texts.checks[id] ?? id}</strong>
-                      {!ok && <span className="line quiet">{texts.details[id] ?? detail}</span>}
+                      {!ok && <span className="line quiet">{texts.details[id] ?? omitManualPaths(detail ?? '')}</span>}
                     </p>
                   </li>
                 ))}

@@ -180,13 +180,16 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
 
 /** Shows the vendor's response. The request ID is mainly useful for errors, so it is collapsed if the call succeeded. */
 const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operation }) => {
+  const { problems } = useUiStrings()
   if (!vendor?.requestId && !vendor?.errorInfo) {
     return <span className="quiet none">–</span>
   }
   if (vendor.errorCode !== 0) {
     return (
       <>
-        {vendor.errorCode} {vendor.errorInfo}
+        <span title={vendor.errorInfo}>
+          {vendor.errorCode} {problems.vendorError(vendor)}
+        </span>
         <span className="line quiet cut" title={vendor.requestId}>
           {vendor.requestId}
         </span>

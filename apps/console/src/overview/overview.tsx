@@ -188,13 +188,14 @@ const OpenAnomalies = () => {
 }
 
 const FailedOperations = ({ operations }: { readonly operations: readonly Schemas['Operation'][] }) => {
-  const { overview, operations: texts } = useUiStrings()
+  const { overview, operations: texts, problems } = useUiStrings()
   const rows = operations.map(({ operationId, roomId, kind, cause, vendor, requestedAt }) => ({
     key: operationId,
     title: <OperationLink operationId={operationId}>{texts.kinds[kind]}</OperationLink>,
     detail: (
       <>
-        <RoomLink roomId={roomId} /> · {texts.causes[cause ?? ''] ?? (vendor?.errorInfo || cause || texts.statuses.rejected)}
+        <RoomLink roomId={roomId} /> ·{' '}
+        {texts.causes[cause ?? ''] ?? (problems.vendorError(vendor ?? {}) || cause || texts.statuses.rejected)}
       </>
     ),
     aside: <TimeAgo at={requestedAt} />,

@@ -4,6 +4,7 @@ import { downloadText } from '../components/download.js'
 import { DescriptionItem } from '../components/inline.js'
 import { Button, CopyableText, Notice, QueryResult } from '../components/page.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { omitManualPaths } from '../texts/format.js'
 import { formatNumber } from '../texts/format.js'
 
 type Erasure = Schemas['Erasure']
@@ -103,7 +104,9 @@ export const RemainingSteps = ({ remaining }: Pick<Erasure, 'remaining'>) => {
         <ul className="bullets quiet small" lang="en">
           {remaining.map((step) => (
             <li key={step}>
-              {step.split('`').map((part, index) => (index % 2 === 1 ? <code key={`${index} ${part}`}>{part}</code> : part))}
+              {omitManualPaths(step)
+                .split('`')
+                .map((part, index) => (index % 2 === 1 ? <code key={`${index} ${part}`}>{part}</code> : part))}
             </li>
           ))}
         </ul>

@@ -7,7 +7,7 @@ import { useRefetchAndClose } from '../api/refetch.js'
 import { useHasScope } from '../api/session.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
-import { Dialog, Form, ReasonAndSubmit } from '../components/form.js'
+import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
 import { AccountWithAvatar, Badge, Id, RoomLink } from '../components/inline.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -127,9 +127,9 @@ const ReleaseHoldDialog = ({ hold: { holdId, roomId, account }, onClose }: { rea
   return (
     <Dialog title={texts.releaseTitle} onClose={onClose}>
       <p>{texts.releaseDetail(roomId ?? account ?? '')}</p>
-      <Form onSubmit={(read) => mutate({ params: { path: { holdId } }, body: { reason: read('reason') } })}>
+      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { holdId } }, body: { reason: read('reason') } })}>
         <ReasonAndSubmit label={texts.releaseTitle} error={error} isPending={isPending} onCancel={onClose} isDangerous />
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

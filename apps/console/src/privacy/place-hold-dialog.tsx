@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
-import { Checkbox, Dialog, Form, ReasonAndSubmit, Select } from '../components/form.js'
+import { Checkbox, Dialog, DialogForm, ReasonAndSubmit, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
@@ -18,7 +18,7 @@ export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) =
   const toSubject = (value: string): Subject => (kind === 'roomId' ? { roomId: value } : { account: value, scope })
   return (
     <Dialog title={texts.place} onClose={onClose}>
-      <Form onSubmit={(read) => mutate({ body: { ...toSubject(read(kind).trim()), reason: read('reason') } })}>
+      <DialogForm error={error} onSubmit={(read) => mutate({ body: { ...toSubject(read(kind).trim()), reason: read('reason') } })}>
         <label>
           {texts.covers}
           <Select
@@ -59,7 +59,7 @@ export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) =
           ))
         )}
         <ReasonAndSubmit label={texts.place} error={error} isPending={isPending} onCancel={onClose} />
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
-import { Dialog, Form, ReasonAndSubmit } from '../components/form.js'
+import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
 import { Button, Notice } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
@@ -29,9 +29,9 @@ export const RetentionPauseNotice = ({ retention }: Pick<Schemas['ServiceStatus'
       {isResuming && (
         <Dialog title={texts.resume} onClose={close}>
           <p>{texts.checkHolds}</p>
-          <Form onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
+          <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
             <ReasonAndSubmit label={texts.resume} error={error} isPending={isPending} onCancel={close} isDangerous />
-          </Form>
+          </DialogForm>
         </Dialog>
       )}
     </>

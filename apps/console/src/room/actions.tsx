@@ -37,7 +37,7 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
 
 /** A button that syncs a room with the vendor. If the room exists only at the vendor, the ledger starts tracking it. */
 export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => {
-  const { room: texts, states } = useUiStrings()
+  const { room: texts, states, problems } = useUiStrings()
   const hasScope = useHasScope()
   const queryClient = useQueryClient()
   const { mutate, isPending } = api.useMutation('post', '/v1/rooms/{roomId}/reconcile', {
@@ -45,7 +45,10 @@ export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => 
       onChecked(texts.reconcileOutcomes[reconciliation.outcome])
       void queryClient.invalidateQueries()
     },
-    onError: (error) => onChecked(toProblem(error).detail || states.unreachable),
+    onError: (error) => {
+      const { type, detail } = toProblem(error)
+      onChecked(detail ? problems.title(type, detail) : states.unreachable)
+    },
   })
   return (
     hasScope('admin') && (

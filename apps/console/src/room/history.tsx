@@ -4,9 +4,10 @@ import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadMore } f
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { QueryResult, Section } from '../components/page.js'
-import { Badge, getFieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
+import { Badge, isEmptyValue, FieldValue } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import {
   TimeOrRange,
   wasRecordedLate,
@@ -112,12 +113,12 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
             {!isEmptyValue(before) && (
               <>
                 <del>
-                  <FieldValue value={before} />
+                  <FieldValue field={field} value={before} />
                 </del>{' '}
                 <span aria-hidden="true">→</span>{' '}
               </>
             )}
-            <FieldValue value={after} /> {!applied && <span className="quiet">{history.superseded}</span>}
+            <FieldValue field={field} value={after} /> {!applied && <span className="quiet">{history.superseded}</span>}
           </li>
         ))}
       </ul>

@@ -1,5 +1,7 @@
 import { api, type Schemas } from '../api/client.js'
 import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
+import { useHasScope } from '../api/session.js'
+import { EvidencePageLink } from '../audit/evidence-link.js'
 import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -14,7 +16,6 @@ import {
   type RoomSectionProps,
 } from './shared.js'
 import { BroadcastPicker } from './broadcast-picker.js'
-import { EvidenceLinks } from './evidence-links.js'
 import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
@@ -45,16 +46,13 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   const life = useSelectedLife(latestLife)
   const query = useOwnerTrail({ roomId, position })
   const allOwners = query.data ? flattenPages(query.data) : []
-  // A report without a time covers every broadcast.
-  const lastChange = allOwners.findLast((owner) => owner.life === life)
-  const changeTime = lastChange?.since ?? lastChange?.sinceWithin?.by
-  const reportTime = at && life === latestLife ? at : changeTime
+  const canAudit = useHasScope()('audit:read')
   return (
     <Section
       title={texts.title}
       actions={
         <>
-          <EvidenceLinks roomId={roomId} at={reportTime} />
+          {canAudit && <EvidencePageLink search={{ roomId }} />}
           {latestLife > 1 && <BroadcastPicker owners={allOwners} latestLife={latestLife} />}
         </>
       }

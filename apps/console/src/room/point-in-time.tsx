@@ -28,8 +28,11 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
         <button type="submit" className="second">
           {texts.show}
         </button>
-        <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
-        <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
+        <details>
+          <summary>{texts.pointInTimeHelp}</summary>
+          <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+          <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
+        </details>
       </Form>
       {hasInvalidTime && <Notice role="alert" title={timeInput.invalid} />}
       {/* The notice follows the form, so that it does not move the slider when it appears. */}

@@ -4,8 +4,9 @@ import { ChangeOwnerDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button, Section } from '../components/page.js'
-import { AccountLink, Avatar, Badge, getFieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
+import { AccountLink, Avatar, Badge, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
 import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import { TimeOrRange, usePointInTimeParams } from './shared.js'
 import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
 
@@ -18,10 +19,12 @@ interface RoomSummaryProps {
 export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, rooms, fields } = useUiStrings()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
-  const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value] as const)
-  const details = [...withLabels(info), ...Object.entries(metadata), ...withLabels(statistics ?? {})].filter(
-    ([, value]) => !isEmptyValue(value),
-  )
+  const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value, name] as const)
+  const details: readonly (readonly [label: string, value: unknown, field?: string])[] = [
+    ...withLabels(info),
+    ...Object.entries(metadata),
+    ...withLabels(statistics ?? {}),
+  ].filter(([, value]) => !isEmptyValue(value))
   return (
     <Section
       title={isNow ? texts.currentState : texts.pastState}
@@ -47,8 +50,8 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
           <DescriptionItem name={texts.destroyed} value={destroyedAt && <Time at={destroyedAt} />} />
           <DescriptionItem name={texts.cause} value={destroyCause} />
           {/* The key includes the index, because a metadata key can match a field name. */}
-          {details.map(([name, value], index) => (
-            <DescriptionItem key={`${index} ${name}`} name={name} value={<FieldValue value={value} />} />
+          {details.map(([name, value, field], index) => (
+            <DescriptionItem key={`${index} ${name}`} name={name} value={<FieldValue field={field} value={value} />} />
           ))}
         </dl>
       </details>

@@ -55,12 +55,12 @@ export const RoomPage = () => {
       {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (
         <>
-          <PointInTimeForm roomId={roomId} />
           {toProblem(shown.error).status === 404 ? (
             <NotYetKnown roomId={roomId} />
           ) : (
             <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
           )}
+          <PointInTimeForm roomId={roomId} />
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
           {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}

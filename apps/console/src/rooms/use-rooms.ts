@@ -1,7 +1,7 @@
 import { keepPreviousData, useQueryClient, type InfiniteData, type QueryClient } from '@tanstack/react-query'
 import { useEffect, useMemo, useState } from 'react'
 import { api, apiClient, type Schemas } from '../api/client.js'
-import { createBatcher, useLiveEvents } from '../api/live-events.js'
+import { createBatcher, useLiveEvents, usePollingWithoutFeed } from '../api/live-events.js'
 import { trimToFirstPages, paginationOptions } from '../api/pagination.js'
 import type { SearchParams } from '../components/filters.js'
 
@@ -14,7 +14,7 @@ const indexDelayMs = 400
 const noRoomIds: ReadonlySet<string> = new Set()
 
 /**
- * Returns the rooms that match the filters, kept up to date by the feed. `changed` counts the rooms that may need to be added to the list,
+ * Returns the rooms that match the filters, and keeps them up to date. `changed` counts the rooms that may need to be added to the list,
  * removed from it, or moved within it. These changes are applied only when `update` is called, so that rows never shift under the pointer.
  */
 export const useRooms = (search: SearchParams) => {
@@ -42,6 +42,8 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
     [queryClient, key],
   )
   useLiveEvents({ onEvent: ({ subject }) => refresh(subject) })
+  // A failed poll needs no handling, because the next one follows.
+  usePollingWithoutFeed(() => queryClient.isFetching({ queryKey }) > 0 || refreshList(queryClient, queryKey).catch(() => undefined))
   // Trim the cached list on unmount. When the user returns, each cached page is refetched with a separate request.
   useEffect(() => () => void queryClient.setQueryData<RoomPages>(JSON.parse(key), trimToFirstPages), [queryClient, key])
   const update = () => {
@@ -56,15 +58,16 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
  * Refetches the list if only its first page is loaded and the pointer is not over it. Otherwise, updates the changed rooms in
  * place without reordering the list.
  *
+ * @param changed The IDs of the changed rooms. If omitted, any room may have changed.
  * @returns Whether the whole list is now up to date.
  */
-const refreshList = async (queryClient: QueryClient, queryKey: readonly unknown[], changed: ReadonlySet<string>): Promise<boolean> => {
+const refreshList = async (queryClient: QueryClient, queryKey: readonly unknown[], changed?: ReadonlySet<string>): Promise<boolean> => {
   const pages = queryClient.getQueryData<RoomPages>(queryKey)?.pages ?? []
   if (pages.length <= 1 && !document.querySelector('main table:hover')) {
     await queryClient.invalidateQueries({ queryKey })
     return true
   }
-  const shown = pages.flatMap(({ items }) => items.filter(({ roomId }) => changed.has(roomId)))
+  const shown = pages.flatMap(({ items }) => items.filter(({ roomId }) => changed?.has(roomId) ?? true))
   if (shown.length === 0) {
     return false
   }

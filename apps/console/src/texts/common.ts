@@ -113,6 +113,10 @@ export const commonTexts = {
     totalUniqueGiftSenders: ['Gift senders', '送礼人数'],
     totalLikesReceived: ['Likes', '点赞数'],
   } satisfies Record<keyof RoomInfo | keyof Statistics, string[]> & Record<string, string[]>,
+  seatModes: {
+    FreeToTake: ['Free to take', '自由上麦'],
+    ApplyToTake: ['Apply to take', '申请上麦'],
+  },
   /** The relative time for anything less than a minute ago. */
   justNow: ['just now', '刚刚'],
   timeInput: {

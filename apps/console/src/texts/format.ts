@@ -19,3 +19,10 @@ export const formatDuration = (totalSeconds: number, units: DurationUnits, withS
   ]
   return parts.filter(Boolean).join(' ')
 }
+
+/** Removes references such as "See docs/….md" from a message of the service, because a browser cannot open the server's files. */
+export const omitManualPaths = (message: string): string => message.replaceAll(/:? \(?see docs\/\S+/gi, '')
+
+/** Returns a field's translated label, or its API name if it has no translation. */
+export const getFieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
+  Object.hasOwn(names, field) ? names[field]! : field

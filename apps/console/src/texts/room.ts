@@ -36,6 +36,7 @@ export const roomTexts = {
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],
+    pointInTimeHelp: ['More about earlier times', '如何查看过去的状态'],
     pointInTimeHint: (zone: string) => [
       `“At” shows the room at an earlier time. “Known at” hides events that were recorded later. Times are in ${zone}.`,
       `“时间点”显示房间过去的状态，“记录截至”排除之后才记录的事件。时区：${zone}。`,

@@ -12,6 +12,7 @@ import { onAirTexts } from './on-air.js'
 import { operationsPageTexts } from './operations.js'
 import { overviewTexts } from './overview.js'
 import { privacyTexts } from './privacy.js'
+import { problemTexts } from './problems.js'
 import { roomTexts } from './room.js'
 import { roomsPageTexts } from './rooms.js'
 import { webhooksPageTexts } from './webhooks.js'
@@ -32,6 +33,7 @@ const translations = {
   ...operationsPageTexts,
   ...overviewTexts,
   ...privacyTexts,
+  ...problemTexts,
   ...roomTexts,
   ...roomsPageTexts,
   ...webhooksPageTexts,
@@ -55,3 +57,5 @@ const localize = <Texts>(all: Texts, index: 0 | 1): Localized<Texts> => {
 }
 
 export const texts = { en: localize(translations, 0), zh: localize(translations, 1) }
+
+export type UiStrings = typeof texts.en

@@ -1,7 +1,7 @@
 import { Plus, Webhook as WebhookIcon } from 'lucide-react'
 import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
-import { Dialog, Field, Form, Select, SubmitButton, type FieldReader } from '../components/form.js'
+import { Dialog, Field, DialogForm, Select, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -136,7 +136,10 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
   }
   return (
     <Dialog title={texts.create} onClose={onClose}>
-      <Form onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}>
+      <DialogForm
+        error={error}
+        onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}
+      >
         <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxLength={64} placeholder="warehouse" />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
         <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
@@ -153,7 +156,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
         <div className="row">
           <SubmitButton label={texts.create} />
         </div>
-      </Form>
+      </DialogForm>
     </Dialog>
   )
 }

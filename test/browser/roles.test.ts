@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
+import { getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
+
+withRequiredPrograms(['chromium'], 'the console without the event feed', () => {
+  describe('the console of a user who cannot read the event feed', () => {
+    const setup = setUpBrowserAndService()
+    const create = (roomId: string) => createRoomSteps(setup.world).create(roomId).set('Prefer', 'wait=10').expect(200)
+    const transfer = (roomId: string, owner: string) =>
+      createRoomSteps(setup.world).changeOwner(roomId, owner).set('Prefer', 'wait=10').expect(200)
+
+    it.each([
+      ['the room list', 'listed', '/rooms'],
+      ["a room's page", 'watched', '/rooms/watched'],
+    ])('follows an owner change in %s', async (_, roomId, path) => {
+      await create(roomId)
+      const page = await openConsoleAs('analyst', setup, path)
+      const findOwner = (name: string) => page.getByRole('table').getByRole('link', { name, exact: true }).first()
+      await findOwner('anna').hover()
+
+      await transfer(roomId, 'ben')
+
+      expect(await findOwner('ben').getAttribute('href')).toBe('/accounts/ben')
+    })
+
+    it('describes the current room after each conflict, without waiting for the next poll', async () => {
+      await create('contested')
+      const page = await openConsoleAs('support', setup, '/rooms/contested')
+      await page.getByRole('button', { name: 'Change owner' }).click()
+      await page.getByLabel('New owner').fill('dora')
+      // A hidden tab does not poll.
+      await page.evaluate("Object.defineProperty(document, 'hidden', { value: true }); undefined")
+      const submitAndReadConflict = async () => {
+        await getSubmitButton(page).click()
+        return page.getByRole('dialog').getByRole('alert').textContent()
+      }
+
+      for (const owner of ['ben', 'carla']) {
+        await transfer('contested', owner)
+        expect(await submitAndReadConflict()).toContain(`Its owner is now ${owner}`)
+        await page.getByRole('button', { name: 'Continue anyway' }).click()
+      }
+      await getSubmitButton(page).click()
+      await page.getByText('The owner is dora.').waitFor()
+
+      await page.getByRole('button', { name: 'Transfer back to carla' }).click()
+      await setup.world.api('delete', '/v1/rooms/contested').set('Prefer', 'wait=10').expect(200)
+      expect(await submitAndReadConflict()).toContain('It has been destroyed')
+    })
+  })
+})
