@@ -52,7 +52,10 @@ export const generateOpenApiDocument = async (): Promise<object> => {
   const config = new DocumentBuilder()
     .setOpenAPIVersion('3.1.0')
     .setTitle('Room Ledger')
-    .setDescription('Who owned a live room, what it looked like, who changed it, when, and why.')
+    .setDescription(
+      'Who owned a live room, what it looked like, who changed it, when, and why.\n\n' +
+        'A dashboard needs only **commands** and **queries**. In the TypeScript client, `room-ledger-client`, the ID beside an operation is the name of its method, as in `ledger.listRooms()`.',
+    )
     .setVersion('1')
     .setLicense('Apache-2.0', 'https://www.apache.org/licenses/LICENSE-2.0')
     .addServer('/')
@@ -62,6 +65,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
   }
   const { paths, components, ...document } = SwaggerModule.createDocument(app, config.build(), {
     operationIdFactory: (_, method) => method,
+    autoTagControllers: false,
   })
   // The service rejects unknown fields. It also rejects an update that is empty or has only a reason.
   const requiresChange = { minProperties: 1, not: { properties: { reason: {} }, required: ['reason'], maxProperties: 1 } }
