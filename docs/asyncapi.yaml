@@ -1279,6 +1279,10 @@ components:
             - oidc
         id:
           type: string
+        name:
+          type: string
+          description: For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name
+            removes it.
         onBehalfOf:
           type: string
       required:

@@ -625,81 +625,257 @@ async function* splitLines(chunks) {
 		ended: false
 	};
 }
-// libs/audit/src/export/verify/report/owner-table.ts
-var columnTitles = [
-	"column-time",
-	"column-room",
-	"column-from",
-	"column-to",
-	"column-by",
-	"column-remarks"
-];
-var buildOwnerTable = (changes, wording) => ({
-	columns: columnTitles.map((code) => wording.say(code)),
-	rows: changes.map((change) => buildRow(change, wording))
-});
-var buildRow = (change, wording) => {
-	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
-	const { say, formatTime, formatBounds } = wording;
-	const remarks = [
-		sinceWithin && say("unreported"),
-		imported && say("imported"),
-		request?.reason && say("reason", { reason: request.reason })
-	];
-	return [
-		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
-		roomId,
-		from ?? (lastKnownOwner === void 0 ? say("unknown") : say("last-known", { owner: lastKnownOwner })),
-		to,
-		describeAuthor(change, wording),
-		remarks.filter(Boolean).join(" ")
-	];
-};
-var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
-var describeAuthor = (change, { say }) => {
-	if (!change.request) return getOperator(change) ?? say("unknown");
-	const { id, onBehalfOf } = change.request.requestedBy;
-	const requester = onBehalfOf === void 0 ? id : say("on-behalf-of", {
-		id,
-		onBehalfOf
-	});
-	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
-};
-/** The names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
-var csvColumns = {
-	at: ({ at }) => at,
-	roomId: ({ roomId }) => roomId,
-	from: ({ from }) => from,
-	to: ({ to }) => to,
-	lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
-	sinceAfter: ({ sinceWithin }) => sinceWithin?.after,
-	sinceBy: ({ sinceWithin }) => sinceWithin?.by,
-	actorId: getOperator,
-	requestedBy: ({ request }) => request?.requestedBy.id,
-	onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
-	attribution: ({ attribution }) => attribution,
-	reason: ({ request }) => request?.reason,
-	imported: ({ imported }) => imported ?? false,
-	eventId: ({ eventId }) => eventId
-};
-/** Formats owner changes for a spreadsheet. Times are in UTC. */
-var formatOwnerChangesCsv = (changes) => {
-	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
-	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
-};
-var factTypeSet = /* @__PURE__ */ new Set([
-	"RoomCreated",
-	"RoomUpdated",
-	"OwnerChanged",
-	"RoomDestroyed",
-	"RoomMetadataSet",
-	"RoomMetadataDeleted",
-	"RoomAdminsChanged",
-	"RoomObserved"
-]);
-var isFact = (event) => factTypeSet.has(event.type);
+// libs/room/src/events.ts
+/** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
+var formatCredential = ({ id, name = id }) => name === id ? id : `${name} (${id})`;
 /** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
 var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
+// libs/room/src/fact-types.ts
+var factTraits = {
+	RoomCreated: {
+		subject: "ownership",
+		rank: 0
+	},
+	RoomUpdated: {
+		subject: "info",
+		rank: 2
+	},
+	OwnerChanged: {
+		subject: "ownership",
+		rank: 3
+	},
+	RoomDestroyed: {
+		subject: "ownership",
+		rank: 5
+	},
+	RoomMetadataSet: {
+		subject: "metadata",
+		rank: 1
+	},
+	RoomMetadataDeleted: {
+		subject: "metadata",
+		rank: 1
+	},
+	RoomAdminsChanged: {
+		subject: "members",
+		rank: 1
+	},
+	RoomObserved: {
+		subject: "ownership",
+		rank: 4
+	}
+};
+var traitsByType = new Map(Object.entries(factTraits));
+var factTypes = Object.keys(factTraits);
+var isFact = (event) => traitsByType.has(event.type);
+/** An event that is not a fact ranks after all facts. */
+var getFactRank = (type) => traitsByType.get(type)?.rank ?? 9;
+var selectFactTypes = (...subjects) => new Set(factTypes.filter((type) => subjects.includes(factTraits[type].subject)));
+/** The facts that can name an owner. */
+var ownerFactTypes = selectFactTypes("ownership");
+// libs/room/src/field-checks.ts
+var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+var isString$1 = (value) => typeof value === "string";
+var isNumber = (value) => typeof value === "number";
+var isBoolean$1 = (value) => typeof value === "boolean";
+/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
+var usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
+var isTime = (value) => typeof value === "string" && (usualTimePattern.test(value) || /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)));
+var optional$2 = (check) => (value) => value === void 0 || check(value);
+var oneOf$1 = (...values) => (value) => values.includes(value);
+var arrayOf$1 = (check) => (value) => Array.isArray(value) && value.every(check);
+var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
+/** Unknown fields are allowed, because a newer release may add them. */
+var objectWith = (checksByName) => {
+	const checks = Object.entries(checksByName);
+	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
+};
+var optionalString$1 = optional$2(isString$1);
+/** Accepts a string or `null`, because erased text is stored as `null`. */
+var isText = (value) => value === null || isString$1(value);
+// libs/room/src/field-rules.ts
+/** The building blocks of `event-rules.ts`. A rule says which values a field accepts, and whether it can hold personal data. */
+var number = { check: isNumber };
+var boolean = { check: isBoolean$1 };
+var string = (kind) => ({
+	kind,
+	check: isString$1
+});
+var stringOrNull = (kind) => ({
+	kind,
+	check: isText,
+	isNullable: true
+});
+var oneOf = (...values) => ({
+	kind: "other",
+	check: oneOf$1(...values)
+});
+/** An object whose keys and values users choose. */
+var dictionary = {
+	kind: "free-text",
+	check: (value) => isObject$1(value) && Object.values(value).every(isText)
+};
+var optional$1 = (rule) => ({
+	...rule,
+	check: optional$2(rule.check),
+	isOptional: true
+});
+var arrayOf = (rule) => ({
+	...rule,
+	check: arrayOf$1(rule.check)
+});
+var listChecks = (fields) => Object.entries(fields).map(([name, { check }]) => [name, check]);
+var object = (fields) => ({
+	fields,
+	check: objectWith(Object.fromEntries(listChecks(fields)))
+});
+// libs/room/src/event-rules.ts
+var roomId = string("room");
+var account = string("account");
+var impersonal = string("other");
+var roomInfoRules = {
+	roomName: optional$1(stringOrNull("appearance")),
+	maxMemberCount: optional$1(number),
+	isMessageDisabled: optional$1(boolean),
+	coverUrl: optional$1(stringOrNull("appearance")),
+	category: optional$1(arrayOf(number)),
+	activityStatus: optional$1(number),
+	isPublicVisible: optional$1(boolean),
+	takeSeatMode: optional$1(impersonal),
+	notice: optional$1(stringOrNull("appearance")),
+	roomType: optional$1(impersonal),
+	seatTemplate: optional$1(impersonal),
+	isSeatEnabled: optional$1(boolean),
+	maxSeatCount: optional$1(number),
+	customInfo: optional$1(stringOrNull("free-text")),
+	backgroundUrl: optional$1(stringOrNull("text")),
+	isUnlimitedRoomEnabled: optional$1(boolean)
+};
+var info = object(roomInfoRules);
+var statistics = object({
+	totalViewers: optional$1(number),
+	totalGiftsSent: optional$1(number),
+	totalGiftCoins: optional$1(number),
+	totalUniqueGiftSenders: optional$1(number),
+	totalLikesReceived: optional$1(number)
+});
+var vendor = object({
+	requestId: optional$1(impersonal),
+	errorCode: optional$1(number),
+	errorInfo: optional$1(stringOrNull("text"))
+});
+var requestedBy = object({
+	kind: impersonal,
+	id: impersonal,
+	name: optional$1(string("requester-name")),
+	onBehalfOf: optional$1(account)
+});
+var request = {
+	operationId: impersonal,
+	roomId,
+	parameters: object({
+		...roomInfoRules,
+		owner: optional$1(account),
+		newOwner: optional$1(account),
+		isCloudRecordEnabled: optional$1(boolean)
+	}),
+	reason: optional$1(stringOrNull("free-text")),
+	requestedBy
+};
+var roomEventRules = {
+	RoomCreated: {
+		roomId,
+		owner: optional$1(account),
+		info
+	},
+	RoomUpdated: {
+		roomId,
+		info
+	},
+	OwnerChanged: {
+		roomId,
+		from: optional$1(account),
+		to: account
+	},
+	RoomDestroyed: {
+		roomId,
+		cause: stringOrNull("other"),
+		statistics: optional$1(statistics),
+		lastInfo: optional$1(object({
+			...roomInfoRules,
+			owner: optional$1(account),
+			viewCount: optional$1(number)
+		}))
+	},
+	RoomMetadataSet: {
+		roomId,
+		entries: dictionary
+	},
+	RoomMetadataDeleted: {
+		roomId,
+		keys: arrayOf(string("text"))
+	},
+	RoomAdminsChanged: {
+		roomId,
+		change: oneOf("add", "delete"),
+		admins: arrayOf(account)
+	},
+	RoomObserved: {
+		roomId,
+		exists: boolean,
+		owner: optional$1(account),
+		info: optional$1(info)
+	},
+	RoomCreationRequested: request,
+	RoomUpdateRequested: request,
+	OwnerChangeRequested: request,
+	RoomDestructionRequested: request,
+	RequestAccepted: {
+		operationId: impersonal,
+		vendor,
+		statistics: optional$1(statistics)
+	},
+	RequestRejected: {
+		operationId: impersonal,
+		vendor,
+		cause: optional$1(impersonal)
+	},
+	RequestUnresolved: {
+		operationId: impersonal,
+		cause: impersonal,
+		vendor: optional$1(vendor)
+	},
+	SubjectErased: {
+		erasureId: impersonal,
+		cursors: optional$1(arrayOf(impersonal))
+	},
+	LivesEmptied: { erasureId: impersonal },
+	AnomalyReviewed: {
+		eventId: impersonal,
+		kinds: arrayOf(impersonal),
+		note: stringOrNull("free-text"),
+		requestedBy
+	}
+};
+var onAirEventRules = {
+	SeatsChanged: {
+		roomId,
+		seats: arrayOf(object({
+			index: number,
+			account: stringOrNull("account")
+		}))
+	},
+	PresenceChanged: {
+		roomId,
+		accounts: arrayOf(account),
+		online: boolean,
+		cause: stringOrNull("other")
+	}
+};
+new Map(Object.entries({
+	...roomEventRules,
+	...onAirEventRules
+}));
 // libs/room/src/lost-lives.ts
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 var sameEndToleranceMs = 6e4;
@@ -777,24 +953,13 @@ var summarizeFact = (fact) => {
 		exists
 	};
 };
-/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
-var rankByType = {
-	RoomCreated: 0,
-	RoomMetadataSet: 1,
-	RoomMetadataDeleted: 1,
-	RoomAdminsChanged: 1,
-	RoomUpdated: 2,
-	OwnerChanged: 3,
-	RoomObserved: 4,
-	RoomDestroyed: 5
-};
 var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
 	eventId,
 	type,
 	occurredAt
 });
 /** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
-var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) || compareStrings(a.eventId, b.eventId);
+var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId);
 /** Returns the later of two timestamps, which must have the same format. */
 var maxTimestamp = (a, b) => a > b ? a : b;
 /** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
@@ -996,167 +1161,10 @@ var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
 /** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
 var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
-// libs/room/src/field-checks.ts
-var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-var isString$1 = (value) => typeof value === "string";
-var isNumber = (value) => typeof value === "number";
-var isBoolean$1 = (value) => typeof value === "boolean";
-/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
-var usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
-var isTime = (value) => typeof value === "string" && (usualTimePattern.test(value) || /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)));
-var optional$1 = (check) => (value) => value === void 0 || check(value);
-var oneOf = (...values) => (value) => values.includes(value);
-var arrayOf = (check) => (value) => Array.isArray(value) && value.every(check);
-var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
-/** Unknown fields are allowed, because a newer release may add them. */
-var objectWith = (checksByName) => {
-	const checks = Object.entries(checksByName);
-	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
-};
-var optionalString$1 = optional$1(isString$1);
-/** Accepts a string or `null`, because erased text is stored as `null`. */
-var isText = (value) => value === null || isString$1(value);
-var optionalText = optional$1(isText);
-var optionalNumber = optional$1(isNumber);
-var optionalBoolean = optional$1(isBoolean$1);
 // libs/room/src/validate-event.ts
-var infoFields = {
-	roomName: optionalText,
-	maxMemberCount: optionalNumber,
-	isMessageDisabled: optionalBoolean,
-	coverUrl: optionalText,
-	category: optional$1(arrayOf(isNumber)),
-	activityStatus: optionalNumber,
-	isPublicVisible: optionalBoolean,
-	takeSeatMode: optionalString$1,
-	notice: optionalText,
-	roomType: optionalString$1,
-	seatTemplate: optionalString$1,
-	isSeatEnabled: optionalBoolean,
-	maxSeatCount: optionalNumber,
-	customInfo: optionalText,
-	backgroundUrl: optionalText,
-	isUnlimitedRoomEnabled: optionalBoolean
-};
-var statisticsFields = {
-	totalViewers: optionalNumber,
-	totalGiftsSent: optionalNumber,
-	totalGiftCoins: optionalNumber,
-	totalUniqueGiftSenders: optionalNumber,
-	totalLikesReceived: optionalNumber
-};
-var info = objectWith(infoFields);
-var statistics = optional$1(objectWith(statisticsFields));
-var vendor = objectWith({
-	requestId: optionalString$1,
-	errorCode: optionalNumber,
-	errorInfo: optionalText
-});
-var requestedBy = objectWith({
-	kind: isString$1,
-	id: isString$1,
-	onBehalfOf: optionalString$1
-});
-var request = {
-	operationId: isString$1,
-	roomId: isString$1,
-	parameters: objectWith({
-		...infoFields,
-		owner: optionalString$1,
-		newOwner: optionalString$1
-	}),
-	reason: optionalText,
-	requestedBy
-};
-var dataFields = {
-	RoomCreated: {
-		roomId: isString$1,
-		owner: optionalString$1,
-		info
-	},
-	RoomUpdated: {
-		roomId: isString$1,
-		info
-	},
-	OwnerChanged: {
-		roomId: isString$1,
-		from: optionalString$1,
-		to: isString$1
-	},
-	RoomDestroyed: {
-		roomId: isString$1,
-		cause: isText,
-		statistics,
-		lastInfo: optional$1(objectWith({
-			...infoFields,
-			owner: optionalString$1
-		}))
-	},
-	RoomMetadataSet: {
-		roomId: isString$1,
-		entries: (value) => isObject$1(value) && Object.values(value).every(isText)
-	},
-	RoomMetadataDeleted: {
-		roomId: isString$1,
-		keys: arrayOf(isString$1)
-	},
-	RoomAdminsChanged: {
-		roomId: isString$1,
-		change: oneOf("add", "delete"),
-		admins: arrayOf(isString$1)
-	},
-	RoomObserved: {
-		roomId: isString$1,
-		exists: isBoolean$1,
-		owner: optionalString$1,
-		info: optional$1(info)
-	},
-	RoomCreationRequested: request,
-	RoomUpdateRequested: request,
-	OwnerChangeRequested: request,
-	RoomDestructionRequested: request,
-	RequestAccepted: {
-		operationId: isString$1,
-		vendor,
-		statistics
-	},
-	RequestRejected: {
-		operationId: isString$1,
-		vendor,
-		cause: optionalString$1
-	},
-	RequestUnresolved: {
-		operationId: isString$1,
-		cause: isString$1,
-		vendor: optional$1(vendor)
-	},
-	SubjectErased: { erasureId: isString$1 },
-	LivesEmptied: { erasureId: isString$1 },
-	AnomalyReviewed: {
-		eventId: isString$1,
-		kinds: arrayOf(isString$1),
-		note: isText,
-		requestedBy
-	}
-};
-var onAirDataFields = {
-	SeatsChanged: {
-		roomId: isString$1,
-		seats: arrayOf(objectWith({
-			index: isNumber,
-			account: isText
-		}))
-	},
-	PresenceChanged: {
-		roomId: isString$1,
-		accounts: arrayOf(isString$1),
-		online: isBoolean$1,
-		cause: isText
-	}
-};
-var toChecksByType = (fieldsByType) => new Map(Object.entries(fieldsByType).map(([type, fields]) => [type, Object.entries(fields)]));
-var roomDataChecks = toChecksByType(dataFields);
-toChecksByType(onAirDataFields);
+var toChecksByType = (rulesByType) => new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]));
+var roomDataChecks = toChecksByType(roomEventRules);
+toChecksByType(onAirEventRules);
 var metadataChecks = Object.entries({
 	schema: (value) => Number.isInteger(value) && value >= 1,
 	occurredAt: isTime,
@@ -1167,13 +1175,13 @@ var metadataChecks = Object.entries({
 		kind: isString$1,
 		id: isString$1
 	}),
-	occurredAfter: optional$1(isTime),
+	occurredAfter: optional$2(isTime),
 	claimedAt: optionalString$1,
 	operationId: optionalString$1,
-	callback: optional$1(objectWith({
+	callback: optional$2(objectWith({
 		command: isString$1,
 		body: isString$1,
-		receivedAt: optional$1(isTime)
+		receivedAt: optional$2(isTime)
 	}))
 });
 /** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
@@ -1572,6 +1580,70 @@ var briefRestartMs = 6e4;
 /** Returns true for a clean restart of under a minute. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
 var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? Infinity;
+// libs/audit/src/export/verify/report/owner-table.ts
+var columnTitles = [
+	"column-time",
+	"column-room",
+	"column-from",
+	"column-to",
+	"column-by",
+	"column-remarks"
+];
+var buildOwnerTable = (changes, wording) => ({
+	columns: columnTitles.map((code) => wording.say(code)),
+	rows: changes.map((change) => buildRow(change, wording))
+});
+var buildRow = (change, wording) => {
+	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
+	const { say, formatTime, formatBounds } = wording;
+	const remarks = [
+		sinceWithin && say("unreported"),
+		imported && say("imported"),
+		request?.reason && say("reason", { reason: request.reason })
+	];
+	return [
+		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
+		roomId,
+		from ?? (lastKnownOwner === void 0 ? say("unknown") : say("last-known", { owner: lastKnownOwner })),
+		to,
+		describeAuthor(change, wording),
+		remarks.filter(Boolean).join(" ")
+	];
+};
+var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
+var describeAuthor = (change, { say }) => {
+	if (!change.request) return getOperator(change) ?? say("unknown");
+	const { onBehalfOf } = change.request.requestedBy;
+	const id = formatCredential(change.request.requestedBy);
+	const requester = onBehalfOf === void 0 ? id : say("on-behalf-of", {
+		id,
+		onBehalfOf
+	});
+	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
+};
+/** The names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
+var csvColumns = {
+	at: ({ at }) => at,
+	roomId: ({ roomId }) => roomId,
+	from: ({ from }) => from,
+	to: ({ to }) => to,
+	lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
+	sinceAfter: ({ sinceWithin }) => sinceWithin?.after,
+	sinceBy: ({ sinceWithin }) => sinceWithin?.by,
+	actorId: getOperator,
+	requestedBy: ({ request }) => request?.requestedBy.id,
+	onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
+	attribution: ({ attribution }) => attribution,
+	reason: ({ request }) => request?.reason,
+	imported: ({ imported }) => imported ?? false,
+	eventId: ({ eventId }) => eventId,
+	requestedByName: ({ request }) => request?.requestedBy.name
+};
+/** Formats owner changes for a spreadsheet. Times are in UTC. */
+var formatOwnerChangesCsv = (changes) => {
+	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
+	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
+};
 // libs/audit/src/export/verify/report/caveats.ts
 var proofNoteCodes = [
 	"filtered",
@@ -3279,7 +3351,7 @@ var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" })
 	code: "restore",
 	values: {
 		number,
-		by: requestedBy.id,
+		by: formatCredential(requestedBy),
 		date: recordedAt,
 		reason
 	}
@@ -3443,12 +3515,6 @@ var createErasedEventIndex = () => {
 };
 var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
 // libs/audit/src/export/verify/owner-changes.ts
-var ownerFactTypes = [
-	"RoomCreated",
-	"OwnerChanged",
-	"RoomObserved",
-	"RoomDestroyed"
-];
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 var defaultMaxEvents = 1e5;
 /** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
@@ -3460,7 +3526,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 		/** The content has not been verified yet, so it may have any shape. */
 		add: (content) => {
 			const { stream, type } = content;
-			const isRelevant = stream.startsWith("room-") && (ownerFactTypes.includes(type) || type === "OwnerChangeRequested");
+			const isRelevant = stream.startsWith("room-") && (ownerFactTypes.has(type) || type === "OwnerChangeRequested");
 			const roomId = parseRoomStreamName(stream);
 			if (!isRelevant || eventCount > maxEvents || findRoomEventDefect(roomId, content) !== void 0) return;
 			eventCount += 1;
@@ -3502,7 +3568,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	};
 };
 /** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
-var hasConsecutiveFacts = ({ account, subject, types = ownerFactTypes }) => account === void 0 && subject === void 0 && ownerFactTypes.every((type) => types.includes(type));
+var hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }) => account === void 0 && subject === void 0 && [...ownerFactTypes].every((type) => types.includes(type));
 var hasWholeTrails = (filter) => hasConsecutiveFacts(filter) && filter.from === void 0;
 /** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
 var buildTrails = (facts, filter) => (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run }));

@@ -18,7 +18,9 @@ export const createActivityWriter = (db: DatabaseSync): TableWriter => {
   const insertAction = db.prepare('INSERT OR IGNORE INTO actions VALUES (?, ?, ?, ?, ?, ?)')
   const deleteActions = db.prepare('DELETE FROM actions WHERE room_id = ? AND revision = ?')
   const insertPerson = db.prepare('INSERT OR IGNORE INTO people VALUES (?)')
-  const selectOwnRequest = db.prepare('SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, on_behalf_of)')
+  const selectOwnRequest = db.prepare(
+    `SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, on_behalf_of, view ->> '$.requestedBy.name')`,
+  )
 
   return (change) => {
     const { roomId } = change
@@ -43,6 +45,9 @@ export const createActivityWriter = (db: DatabaseSync): TableWriter => {
     for (const request of findNewRequests(change)) {
       const { operationId, requestedBy } = request.data
       write(request, request.metadata.occurredAt, requestedBy.id, 'requester', operationId)
+      if (requestedBy.name !== undefined) {
+        write(request, request.metadata.occurredAt, requestedBy.name, 'requester', operationId)
+      }
       if (requestedBy.onBehalfOf !== undefined) {
         write(request, request.metadata.occurredAt, requestedBy.onBehalfOf, 'on-behalf-of', operationId)
       }

@@ -3,7 +3,7 @@ import type { Fact, Operation, OperationStatus, Request, Requester } from '#room
 import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from './paging.js'
 
 export interface ActivityFilter {
-  /** A vendor account, a credential ID, or an `On-Behalf-Of` value. */
+  /** A vendor account, a credential ID, a signed-in person's name, or an `On-Behalf-Of` value. */
   readonly person: string
   /** Matches actions with `from` ≤ `at` < `to` (RFC 3339, UTC, with milliseconds). */
   readonly from?: string | undefined

@@ -41,7 +41,7 @@ type RecordedAccess = AccessRecord & {
 
 /** An entry must match every field that is set. */
 export interface AccessFilter {
-  /** The ID of the credential. */
+  /** The ID of the credential, or the name beside it. */
   readonly by?: string | undefined
   readonly onBehalfOf?: string | undefined
   /** Matches requests that have this room ID in their path or query. */
@@ -116,7 +116,7 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
   const at = recordedAt(event)
   return (
     (automatic || !access.automatic) &&
-    (by === undefined || access.requestedBy.id === by) &&
+    (by === undefined || access.requestedBy.id === by || access.requestedBy.name === by) &&
     (onBehalfOf === undefined || access.requestedBy.onBehalfOf === onBehalfOf) &&
     (roomId === undefined || access.query['roomId'] === roomId || findRoomIdInPath(access) === roomId) &&
     (from === undefined || at >= from) &&

@@ -52,7 +52,7 @@ const statistics = object({
   totalLikesReceived: optional(number),
 })
 const vendor = object({ requestId: optional(impersonal), errorCode: optional(number), errorInfo: optional(stringOrNull('text')) })
-const requestedBy = object({ kind: impersonal, id: impersonal, onBehalfOf: optional(account) })
+const requestedBy = object({ kind: impersonal, id: impersonal, name: optional(string('requester-name')), onBehalfOf: optional(account) })
 const request = {
   operationId: impersonal,
   roomId,

@@ -43,8 +43,14 @@ export type OperationKind = 'create-room' | 'update-room' | 'change-owner' | 'de
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
+  /** For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
+  readonly name?: string
   readonly onBehalfOf?: string
 }
+
+/** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
+export const formatCredential = ({ id, name = id }: { readonly id: string; readonly name?: string | undefined }): string =>
+  name === id ? id : `${name} (${id})`
 
 /**
  * The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the attributes, and changing the

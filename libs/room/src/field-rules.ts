@@ -8,9 +8,10 @@ import * as checks from './field-checks.js'
  * - `appearance`: how a host presents a room. It is removed like free text, and from every life that only the erased account owned.
  * - `free-text`: text that can identify a person without containing the account. It is removed from events that name the account.
  * - `text`: text that can mention an account but is never removed as a whole, such as a metadata key.
+ * - `requester-name`: the name beside a credential ID. It is removed only if that ID or the whole name is erased.
  * - `other`: no personal data, such as a fixed value, a credential ID, an event ID, or a cursor.
  */
-export type StringKind = 'account' | 'room' | 'appearance' | 'free-text' | 'text' | 'other'
+export type StringKind = 'account' | 'room' | 'appearance' | 'free-text' | 'text' | 'requester-name' | 'other'
 
 /** An erasure replaces these strings with null, so their types must allow null. */
 type RemovableKind = 'appearance' | 'free-text'

@@ -13,6 +13,7 @@ const columns: CsvColumns<AccessLogEntry> = {
   requestId: ({ requestId }) => requestId,
   eventId: ({ eventId }) => eventId,
   cut: ({ cut }) => cut,
+  byName: ({ by }) => by.name,
 }
 
 /** Yields a header and then one CSV row (RFC 4180) per access log entry, up to `limit` rows. */

@@ -24,7 +24,7 @@ export type LostCheckpoint = {
 }
 
 /** The credential or person who acknowledged a restore. */
-export type RestoreRequester = { readonly kind: string; readonly id: string; readonly onBehalfOf?: string }
+export type RestoreRequester = { readonly kind: string; readonly id: string; readonly name?: string; readonly onBehalfOf?: string }
 
 /**
  * The data of a `RestoreAcknowledged` event. Hashes that the signer relies on are stored in hex rather than base64. The reason is that an

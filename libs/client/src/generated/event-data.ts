@@ -58,6 +58,8 @@ export interface components {
       /** @enum {string} */
       kind: 'apiKey' | 'oidc'
       id: string
+      /** @description For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
+      name?: string
       onBehalfOf?: string
     }
     /** @description The vendor's response to an API call. A field is omitted if the response did not include it, or if no response arrived. */

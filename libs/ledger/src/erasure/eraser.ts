@@ -5,13 +5,14 @@ import { toVendorFieldName } from '#live-engine'
 import { getRoomIdOfStream, isFact, roomInfoRules, roomStreamPrefix, type RoomInfo } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
 import type { MentionPolicy } from '../rewrite/journal-entries.js'
-import { keptCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
+import { accessLogStream, keptCallbackStreamPrefix, merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from '../rewrite/erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from '../stored-events/callback-body.js'
 import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from '../stored-events/event-fields.js'
 import { assignNewIds } from './rules/event-ids.js'
 import { clearForeignEvent, listStringsInForeignEvent } from './rules/foreign-event.js'
 import { isAccountOrItsBot, toBotAccount } from '../stored-events/named-accounts.js'
+import { removeRequesterName } from '../stored-events/requester-name.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
 import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
@@ -54,6 +55,8 @@ export interface EraserOptions {
    * Default: all are remembered.
    */
   readonly referencedIds?: ReadonlySet<string>
+  /** The person's recorded names, which are also replaced where the access log has them as search terms. */
+  readonly requesterNames?: ReadonlySet<string>
   /** Skips the hashing that a replacement needs before it can be stored. */
   readonly isDryRun?: boolean
 }
@@ -169,6 +172,10 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       (kind === 'appearance' && isInSoleOwnerLife) || (namesAccount && (kind === 'appearance' || kind === 'free-text'))
 
     const redactField: FieldMapper = (value, kind, field) => {
+      const isPersonSearch = event.stream === accessLogStream && ['query.person', 'query.by', 'query.subject'].includes(field)
+      if (isPersonSearch && options.requesterNames?.has(value) && !credentialIds.has(value)) {
+        return alias
+      }
       switch (kind) {
         case 'account':
           return aliases.get(value) ?? value
@@ -178,13 +185,18 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
           return renameStream(value, handleRoomId)
         case 'credential-filter':
           return credentialIds.has(value) ? value : handleMentions(value, field, roomId)
+        case 'requester-name':
         case 'other':
           return value
         default:
           return isRemoved(kind) ? null : handleMentions(value, field, roomId)
       }
     }
-    const redacted = { ...event, ...mapEventFields(event, redactField), stream: renameStream(event.stream, handleRoomId) }
+    const redacted = {
+      ...event,
+      ...mapEventFields(removeRequesterName(event, account), redactField),
+      stream: renameStream(event.stream, handleRoomId),
+    }
 
     const isBodyRemovedAnyway =
       namesAccount ||

@@ -6,6 +6,7 @@ import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '..
 import type { ErasureCounts, MentionCounts, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../streams.js'
 import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
+import { removeName } from '../stored-events/requester-name.js'
 import { readStoredEvents } from '../stored-events/stream-pages.js'
 
 /** An erasure as returned by the API. It does not contain the account. Until all events are rewritten, its counts are those of a dry run. */
@@ -37,7 +38,7 @@ export const describeErasure = (pending: PendingErasure): Omit<RecordedErasure, 
     silentInstances = [],
     plannedCounts = { rooms: 0, events: 0 },
   } = pending
-  const requestedBy = isAccountOrItsBot(by.onBehalfOf, account) ? { ...by, onBehalfOf: alias } : by
+  const requestedBy = isAccountOrItsBot(by.onBehalfOf, account) ? { ...by, onBehalfOf: alias } : removeName(by, account)
   return {
     erasureId,
     reason,

@@ -118,6 +118,7 @@ export class ErasurePlanner {
       mentions: policy,
       onMention,
       referencedIds: scan.referencedIds,
+      requesterNames: scan.requesterNames,
       isDryRun: true,
     })
 

@@ -9,6 +9,7 @@ import { createErasureCandidateFilter, derivedIdPattern } from './rules/candidat
 import { listEventFields } from '../stored-events/event-fields.js'
 import { createWordFinder } from './rules/find-word.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
+import { findRequesterName } from '../stored-events/requester-name.js'
 
 const eventsPerSlice = 10_000
 const eventsPerYield = 100
@@ -23,6 +24,8 @@ export interface AccountScan {
   /** The event IDs in the streams that can refer to a kept callback. */
   readonly referencedIds: Set<string>
   readonly similarAccounts: Set<string>
+  /** The names that were recorded for the person, if the account is the ID or name of someone who signed in. */
+  readonly requesterNames: Set<string>
   hasLegacyCursors: boolean
   /** The position of the last event that was scanned. */
   position: bigint
@@ -62,6 +65,7 @@ export const createEmptyScan = (position = -1n): AccountScan => ({
   candidateRevisions: new Map(),
   referencedIds: new Set(),
   similarAccounts: new Set(),
+  requesterNames: new Set(),
   hasLegacyCursors: false,
   position,
 })
@@ -77,6 +81,7 @@ export const addScanSlice = (scan: AccountScan, slice: AccountScan): void => {
   slice.streams.forEach((stream) => scan.streams.add(stream))
   slice.candidateRevisions.forEach((revisions, stream) => addCandidateRevisions(scan, stream, revisions))
   slice.referencedIds.forEach((id) => scan.referencedIds.add(id))
+  slice.requesterNames.forEach((name) => scan.requesterNames.add(name))
   for (const account of slice.similarAccounts) {
     if (scan.similarAccounts.size < maxSimilarAccounts) {
       scan.similarAccounts.add(account)
@@ -107,7 +112,12 @@ export const scanLogSlice = async (
     const { stream, revision } = event
     listReferencedIds(event).forEach((id) => slice.referencedIds.add(id))
     slice.hasLegacyCursors ||= hasLegacyCursor(event)
-    if (!isDeliveryProgressStream(stream) && getErasureId(event) !== erasureId && !isCandidate(event)) {
+    const requesterName = findRequesterName(event, account)
+    if (requesterName !== undefined) {
+      slice.requesterNames.add(requesterName)
+      // Auditors may have searched for the name.
+      slice.streams.add(accessLogStream)
+    } else if (!isDeliveryProgressStream(stream) && getErasureId(event) !== erasureId && !isCandidate(event)) {
       return
     }
     slice.streams.add(stream)

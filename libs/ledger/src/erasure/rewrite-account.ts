@@ -49,7 +49,7 @@ const isNewRoomStream = async (store: EventStore, stream: string, pending: Pendi
  */
 export const replaceAccountInStreams = async (store: EventStore, pending: PendingErasure, options: RewriteOptions): Promise<Eraser> => {
   const { job, scan, cutoff, newIds, onStreamDone } = options
-  const eraser = createEraser({ ...pending, referencedIds: scan.referencedIds }, newIds)
+  const eraser = createEraser({ ...pending, referencedIds: scan.referencedIds, requesterNames: scan.requesterNames }, newIds)
 
   const openStream = async (stream: string) => {
     const { newName, blockers, readPages } = await openErasableStream(store, stream, {

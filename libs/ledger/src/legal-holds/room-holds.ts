@@ -2,6 +2,7 @@ import { isRoomNotFound } from '#live-engine'
 import { createLifeLookup, emptiedEventType, readRoomEvents, toOnAirStreamName, toRoomStreamName, type LifeLookup } from '#room'
 import type { EventLog, EventReplacement, RecordedEvent } from '#store'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
+import { findRequesterName } from '../stored-events/requester-name.js'
 import { readOptionalStream, toOutline } from '../stored-events/stream-pages.js'
 import type { LegalHoldSubject } from './hold-records.js'
 
@@ -10,7 +11,9 @@ export type ActiveHold = LegalHoldSubject & { readonly holdId: string }
 /** Selects the holds on an account that the event names. */
 export const selectByNamedAccounts = (holds: readonly ActiveHold[], event: RecordedEvent): readonly ActiveHold[] => {
   const names = listNamedAccounts(event)
-  return holds.filter(({ account }) => account !== undefined && names.some((name) => isAccountOrItsBot(name, account)))
+  const isNamed = (account: string): boolean =>
+    names.some((name) => isAccountOrItsBot(name, account)) || findRequesterName(event, account) !== undefined
+  return holds.filter(({ account }) => account !== undefined && isNamed(account))
 }
 
 export const readLifeLookup = async (log: EventLog, roomId: string): Promise<LifeLookup> =>

@@ -24,6 +24,7 @@ export interface Credential {
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
+  readonly name?: string
   readonly onBehalfOf?: string
 }
 

@@ -166,8 +166,9 @@ export const createAuthenticator =
   /** @throws Problem 403 for a missing scope, 400 for an invalid `On-Behalf-Of`, or whatever `resolveCredential` throws. */
   async (request: AuthenticationRequest, requiredScopes: RequiredScopes): Promise<Requester> => {
     const { onBehalfOf } = request
-    const { kind, id, scopes, mayActFor } = await resolveCredential(request)
-    request.onIdentified?.({ kind, id })
+    const { kind, id, name, scopes, mayActFor } = await resolveCredential(request)
+    const identity = { kind, id, ...(name !== undefined && { name }) }
+    request.onIdentified?.(identity)
     const required =
       'oneOf' in requiredScopes ? [requiredScopes.oneOf.find((scope) => scopes.includes(scope)) ?? requiredScopes.oneOf[0]] : requiredScopes
     const missing = required.filter((scope) => !scopes.includes(scope))
@@ -179,12 +180,12 @@ export const createAuthenticator =
       })
     }
     if (onBehalfOf === undefined) {
-      return attachScopes({ kind, id }, scopes)
+      return attachScopes({ ...identity }, scopes)
     }
     if (!mayActFor) {
       throw new Problem({ type: 'forbidden', detail: 'The credential is not allowed to act on behalf of others. Remove On-Behalf-Of.' })
     }
-    return attachScopes({ kind, id, onBehalfOf: readOnBehalfOf(onBehalfOf) }, scopes)
+    return attachScopes({ ...identity, onBehalfOf: readOnBehalfOf(onBehalfOf) }, scopes)
   }
 
 export type Authenticator = ReturnType<typeof createAuthenticator>

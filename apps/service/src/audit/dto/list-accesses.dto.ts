@@ -3,7 +3,7 @@ import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 export class ListAccessLogDto extends CsvFormatDto {
-  @OptionalString(Infinity, 'Return only requests made with the credential that has this ID.')
+  @OptionalString(Infinity, 'Return only requests made with the credential that has this ID or name.')
   by?: string
 
   @OptionalString(128, 'Return only requests made on behalf of this person.')

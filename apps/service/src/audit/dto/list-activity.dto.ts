@@ -8,7 +8,8 @@ export class ListActivityDto extends IntersectionType(PageDto, CountDto, PeriodD
   @ApiProperty({
     type: String,
     pattern: '\\S',
-    description: 'A vendor account, a credential ID, or an `On-Behalf-Of` value. It must match exactly.',
+    description:
+      'A vendor account, a credential ID, the name of a person who signed in, or an `On-Behalf-Of` value. It must match exactly.',
   })
   @Matches(/\S/, { message: '$property must be one vendor account, credential ID, or On-Behalf-Of value' })
   person!: string

@@ -23,6 +23,7 @@ const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   newOwner: ({ newOwner }) => newOwner,
   requestedBy: ({ requestedBy }) => requestedBy?.id,
   onBehalfOf: ({ requestedBy }) => requestedBy?.onBehalfOf,
+  requestedByName: ({ requestedBy }) => requestedBy?.name,
 })
 
 /** Returns the lines of a CSV file with all matching actions. */

@@ -37,6 +37,7 @@ const columns: CsvColumns<IndexedOwnerChange> = {
   recordedAt: ({ recordedAt }) => recordedAt,
   eventId: ({ eventId }) => eventId,
   lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
+  requestedByName: ({ requestedBy }) => requestedBy?.name,
 }
 
 /** Returns the lines of a CSV file with all matching owner changes. */

@@ -1,5 +1,5 @@
 import type { OwnersPage } from '#ledger'
-import { describeTimeBounds, defaultLateCallbackMs, type RoomEventMetadata, type TimeBounds } from '#room'
+import { describeTimeBounds, defaultLateCallbackMs, formatCredential, type RoomEventMetadata, type TimeBounds } from '#room'
 import { html, type Html } from '../../common/html.js'
 import type { TimeFormatter } from '../time-formatter.js'
 
@@ -57,7 +57,7 @@ const markUpTimes = (text: string): readonly Html[] =>
 const renderAttribution = (evidence: Evidence): Html => {
   const { requestedBy, reason, attribution } = evidence
   return html`${renderActor(evidence)}
-${requestedBy && html`<br>${attribution === 'ambiguous' && 'probably '}requested by <bdi>${requestedBy.id}</bdi>`}
+${requestedBy && html`<br>${attribution === 'ambiguous' && 'probably '}requested by <bdi>${formatCredential(requestedBy)}</bdi>`}
 ${requestedBy?.onBehalfOf !== undefined && html`for <bdi>${requestedBy.onBehalfOf}</bdi>`}
 <small>Reason: ${reason === undefined ? 'none given' : html`<q>${reason}</q>`}</small>`
 }

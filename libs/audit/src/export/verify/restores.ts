@@ -1,3 +1,4 @@
+import { formatCredential } from '#room'
 import { toBase64 } from '#audit/crypto'
 import { isRangeRecordedAsMissing, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
 import type { VerifierMessage } from './messages.js'
@@ -18,7 +19,7 @@ export const describeRange = ({ stream, from, to }: MissingEventRange): Verifier
 
 const describeRestore = ({ number, requestedBy, recordedAt, reason = '(erased)' }: RestoreRecord): VerifierMessage => ({
   code: 'restore',
-  values: { number, by: requestedBy.id, date: recordedAt, reason },
+  values: { number, by: formatCredential(requestedBy), date: recordedAt, reason },
 })
 
 /**

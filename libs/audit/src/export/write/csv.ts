@@ -32,6 +32,7 @@ const columns: Readonly<Record<string, readonly string[]>> = {
   data: ['event.data'],
   leafHash: ['leafHash'],
   imported: ['imported'],
+  requestedByName: ['event.data.requestedBy.name'],
 }
 export const csvColumns: readonly string[] = Object.keys(columns)
 

@@ -1,4 +1,5 @@
 import { formatCsvRow, type CsvColumns } from '#formats'
+import { formatCredential } from '#room'
 import type { ListedOwnerChange } from '../owner-changes.js'
 import type { Wording } from './wording.js'
 
@@ -38,7 +39,8 @@ const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => 
   if (!change.request) {
     return getOperator(change) ?? say('unknown')
   }
-  const { id, onBehalfOf } = change.request.requestedBy
+  const { onBehalfOf } = change.request.requestedBy
+  const id = formatCredential(change.request.requestedBy)
   const requester = onBehalfOf === undefined ? id : say('on-behalf-of', { id, onBehalfOf })
   return say(change.attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', { requester })
 }
@@ -59,6 +61,7 @@ const csvColumns: CsvColumns<ListedOwnerChange> = {
   reason: ({ request }) => request?.reason,
   imported: ({ imported }) => imported ?? false,
   eventId: ({ eventId }) => eventId,
+  requestedByName: ({ request }) => request?.requestedBy.name,
 }
 
 /** Formats owner changes for a spreadsheet. Times are in UTC. */
