@@ -25,3 +25,33 @@ jobs:
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
       - run: .ci/run
+
+  eventstoredb:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    services:
+      eventstoredb:
+        # Keep this equal to the image in docker-compose.yml, which also explains the settings.
+        image: docker.kurrent.io/kurrent-lts/kurrentdb:26.0.3
+        ports: ['127.0.0.1:2113:2113']
+        env:
+          KURRENTDB_INSECURE: 'true'
+          KURRENTDB_RUN_PROJECTIONS: All
+          KURRENTDB_PROJECTION_COMPILATION_TIMEOUT: '5000'
+          KURRENTDB_PROJECTION_EXECUTION_TIMEOUT: '5000'
+          KURRENTDB_TELEMETRY_OPTOUT: 'true'
+          DOTNET_ThreadPool_ForceMinWorkerThreads: '40'
+        options: >-
+          --health-cmd "curl --fail --silent http://localhost:2113/health/live"
+          --health-interval 5s --health-timeout 5s --health-retries 24
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run test:eventstoredb
+        env:
+          TEST_EVENTSTORE_URL: esdb://127.0.0.1:2113?tls=false
