@@ -98,6 +98,8 @@ x-eventstoredb-environment: &eventstoredb-environment # KurrentDB also accepts t
   EVENTSTORE_START_STANDARD_PROJECTIONS: 'false'
   # Milliseconds per event. The default of 250 faults a healthy projection when the machine is briefly overloaded.
   EVENTSTORE_PROJECTION_EXECUTION_TIMEOUT: '5000'
+  # Milliseconds. A server that has just started can need more than the default of 500.
+  EVENTSTORE_PROJECTION_COMPILATION_TIMEOUT: '5000'
   # The value is hexadecimal. With the default of one thread per processor, all calls occasionally stall for up to a second.
   DOTNET_ThreadPool_ForceMinWorkerThreads: '40'
   EVENTSTORE_NODE_PORT: '2113'

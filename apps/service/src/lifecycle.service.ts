@@ -73,11 +73,11 @@ export class LifecycleService {
    * @param options.waitsForStore Retries a step during a store outage, so that a port that is already open stays open.
    */
   async start(http: HttpServer, { waitsForStore = false } = {}): Promise<string> {
-    const { store, projections, roomIndex, auditLog } = this.resources
+    const { store, roomIndex, auditLog } = this.resources
     const runStep = (step: () => Promise<void>): Promise<void> => (waitsForStore ? retryDuringOutage(store, step, reportWaiting) : step())
     try {
       // 1. Start the projections and the read models. They catch up in the background.
-      await Promise.all([runStep(() => projections.start()), roomIndex.start(), auditLog.start()])
+      await Promise.all([this.projectionWatchdog.deploy(), roomIndex.start(), auditLog.start()])
 
       // 2. Finish interrupted erasures, so that no response can contain erased data.
       await runStep(() => this.erasureService.resume())

@@ -85,6 +85,21 @@ describe('ProjectionWatchdog', () => {
     expect(enabled).toEqual(['room-history'])
   })
 
+  it('lets startup continue during a slow deployment, and repeats the deployment until it succeeds', async () => {
+    const firstAttempt = Promise.withResolvers()
+    const start = vi.fn<() => Promise<void>>().mockReturnValueOnce(firstAttempt.promise).mockRejectedValueOnce(new Error('Conflict'))
+    const watchdog = new ProjectionWatchdog({ ...createFaultingProjections(0).projections, start }, createLogger('silent'))
+    await Promise.all([watchdog.deploy(), vi.advanceTimersByTimeAsync(5_000)])
+    watchdog.start()
+    await vi.advanceTimersByTimeAsync(60_000)
+    expect(start).toHaveBeenCalledTimes(1)
+
+    firstAttempt.reject(new Error('timeout'))
+    await vi.advanceTimersByTimeAsync(60_000)
+    await watchdog.stop()
+    expect(start).toHaveBeenCalledTimes(3)
+  })
+
   it('keeps polling after a status check fails', async () => {
     let checkCount = 0
     const projections = {

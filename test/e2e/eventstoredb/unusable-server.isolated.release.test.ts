@@ -171,17 +171,6 @@ describe('a service that starts with an unusable EventStoreDB', () => {
       remedy: /does not use TLS\. .* needs tls=false/,
       waits: true,
     },
-    {
-      name: 'a server that goes down after the store is opened',
-      url: async () => {
-        const server = await startServer()
-        server.faults.always({ kind: 'unavailable', on: 'projections' })
-        return server.url
-      },
-      code: 1,
-      remedy: /the server is not responding. Check host, port, tls/,
-      waits: true,
-    },
   ]
 
   it.concurrent.each(cases)('reports $name with the setting and the fix, hides the password, and exits with $code', async (testCase) => {

@@ -1,13 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { backoffDelay, PeriodicTask } from '#async'
+import { Backoff, backoffDelay, PeriodicTask, withTimeout } from '#async'
 import { LOGGER, type Logger } from '#platform'
-import type { Projections, ProjectionStatus } from '#store/projections'
+import { isProjectionSetupError, missingProjectionReason, type Projections, type ProjectionStatus } from '#store/projections'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const checkIntervalMs = 1_000
 const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
 /** How long to wait before restarting a stopped projection. Rebuilds and deployments also stop projections briefly. */
 const stoppedGracePeriodMs = 5_000
+/** How long startup waits for the deployment. No query depends on it. */
+const startupWaitMs = 5_000
 
 interface Outage {
   readonly restarts: number
@@ -16,13 +18,16 @@ interface Outage {
 }
 
 /**
- * Restarts faulted or stopped projections, with backoff. If a projection's handler takes more than 250 ms, EventStoreDB marks the
- * projection as faulted and never restarts it. A brief overload is enough to cause this. An administrator may also stop a projection by
- * mistake. A restarted projection continues from its checkpoint, so no entries are lost or duplicated.
+ * Deploys the projections, and restarts faulted or stopped ones, with backoff. If a projection's handler takes more than 250 ms,
+ * EventStoreDB marks the projection as faulted and never restarts it. A brief overload is enough to cause this. An administrator may also
+ * stop a projection by mistake. A restarted projection continues from its checkpoint, so no entries are lost or duplicated.
  */
 @Injectable()
 export class ProjectionWatchdog {
   private readonly outages = new Map<string, Outage>()
+  private readonly deploymentBackoff = new Backoff({ initialMs: 1_000, maxMs: 30_000 })
+  /** When the next attempt to deploy is due. It is Infinity during an attempt, and undefined if there is nothing to deploy. */
+  private nextDeploymentAt: number | undefined
   private readonly task = new PeriodicTask({
     intervalMs: checkIntervalMs,
     run: () => this.checkProjections(),
@@ -34,6 +39,17 @@ export class ProjectionWatchdog {
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
+  /**
+   * Begins the deployment and waits briefly for it. If it is slow or fails, it continues in the background after `start`.
+   * @throws if the server reports in that time that projections are disabled, or that the user may not manage them
+   */
+  async deploy(): Promise<void> {
+    const error = await withTimeout(startupWaitMs, () => this.tryToDeploy(), { fallback: undefined })
+    if (error && isProjectionSetupError(error)) {
+      throw error
+    }
+  }
+
   start(): void {
     this.task.start()
   }
@@ -42,7 +58,29 @@ export class ProjectionWatchdog {
     return this.task.stop()
   }
 
+  /** Returns the error if the attempt fails. */
+  private async tryToDeploy(): Promise<Error | undefined> {
+    this.nextDeploymentAt = Infinity
+    try {
+      await this.projections.start()
+      this.nextDeploymentAt = undefined
+      this.deploymentBackoff.reset()
+      return undefined
+    } catch (error) {
+      this.nextDeploymentAt = performance.now() + this.deploymentBackoff.next()
+      this.logger.warn({ context: 'projections' }, `Could not deploy the projections yet. ${(error as Error).message}`)
+      return error as Error
+    }
+  }
+
   private async checkProjections(): Promise<void> {
+    if (this.nextDeploymentAt !== undefined) {
+      if (performance.now() >= this.nextDeploymentAt) {
+        // A shutdown must not wait for the attempt. Any instance can continue an interrupted deployment.
+        void this.tryToDeploy()
+      }
+      return
+    }
     // `areRunning` is much cheaper than `status`, which also measures the lag.
     if (this.outages.size === 0 && (await this.projections.areRunning())) {
       return
@@ -67,7 +105,11 @@ export class ProjectionWatchdog {
       { context: 'projections', projection: name, reason: stateReason },
       `Restarting projection ${name}, which is ${status.toLowerCase()}`,
     )
-    await this.projections.enable(name)
+    if (stateReason === missingProjectionReason) {
+      this.nextDeploymentAt = 0
+    } else {
+      await this.projections.enable(name)
+    }
     // Increase the backoff only if the server accepted the restart request. It rejects such requests during a leader election.
     const restarts = outage.restarts + 1
     this.outages.set(name, { restarts, nextRestartAt: performance.now() + backoffDelay(restarts, restartBackoff) })

@@ -28,6 +28,8 @@ const maxReportedStreams = 100
  */
 export const withLocalFallback = (server: Projections, { local, isOutdated, isFact, logger }: LocalFallbackOptions): Projections => {
   const damagedStreams = new Map<string, Pick<ProjectionStatus, 'name' | 'epoch'>>()
+  /** Until a deployment succeeds, the server may have the entries of an older version. */
+  let isDeploying = false
   let damageCheck: NodeJS.Timeout | undefined
 
   /** Reads the entries for the given facts from the server. Returns undefined if any entry is missing. */
@@ -81,6 +83,11 @@ export const withLocalFallback = (server: Projections, { local, isOutdated, isFa
 
   return {
     ...server,
+    start: async () => {
+      isDeploying = true
+      await server.start()
+      isDeploying = false
+    },
     stop: async () => {
       clearTimeout(damageCheck)
       await server.stop()
@@ -88,7 +95,7 @@ export const withLocalFallback = (server: Projections, { local, isOutdated, isFa
     status: async () => (await server.status()).map(addDamage),
     readEmittedFor: async (stream, events) => {
       const facts = events.filter(isFact)
-      if (isOutdated(stream)) {
+      if (isDeploying || isOutdated(stream)) {
         return local.readEmittedFor(stream, facts)
       }
       const entries = await readFromServer(stream, facts)

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import type { RawEventStore } from '#store'
-import type { ProjectionDefinition, ServerProjections, ProjectionStatus } from '#store/projections'
+import { StoreUnavailableError, type RawEventStore } from '#store'
+import { missingProjectionReason, type ProjectionDefinition, type ServerProjections, type ProjectionStatus } from '#store/projections'
 import { createCategoryReader } from '../categories.js'
 import type { EsdbConnection } from '../connection.js'
 import { isTransient } from '../client-errors.js'
@@ -64,7 +64,7 @@ export const createEsdbProjections = (
     return projection
   }
 
-  const getStatus = async (name: string): Promise<ProjectionStatus> => {
+  const fetchStatus = async (name: string): Promise<ProjectionStatus> => {
     const { category, types, definition } = requireProjection(name)
     // An event is first linked into its category stream and then processed by the projection. Query the stages in that order, so that an
     // event that advances between two queries is not missed.
@@ -85,6 +85,26 @@ export const createEsdbProjections = (
       caughtUp: lastHandledEntry >= lastEntry && unlinkedCount === 0,
       epoch: deployment?.epochCount ?? 0,
       version: deployment?.version ?? definition.version,
+    }
+  }
+
+  /** A server that is too slow to deploy a projection may not report its state either, but its streams show that it is missing. */
+  const getStatus = async (name: string): Promise<ProjectionStatus> => {
+    const deployment = await deployments.find(name)
+    try {
+      return await fetchStatus(name)
+    } catch (error) {
+      if (deployment || !(error instanceof StoreUnavailableError)) {
+        throw error
+      }
+      const progress = { position: -1n, head: 0n, caughtUp: false, epoch: 0, eventsProcessed: 0 }
+      return {
+        name,
+        status: 'Stopped',
+        stateReason: missingProjectionReason,
+        ...progress,
+        version: requireProjection(name).definition.version,
+      }
     }
   }
 

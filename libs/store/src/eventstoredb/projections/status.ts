@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ProjectionDetails } from '@eventstore/db-client'
-import type { ProjectionStatus } from '#store/projections'
+import { missingProjectionReason, type ProjectionStatus } from '#store/projections'
 import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
@@ -86,7 +86,7 @@ const pollDetails = async (admin: ProjectionAdminClient, name: string): Promise<
 }
 
 const statesByRejection: Partial<Record<ProjectionErrorReason, Pick<ProjectionStatus, 'status' | 'stateReason'>>> = {
-  NotFound: { status: 'Stopped', stateReason: 'the projection is not deployed' },
+  NotFound: { status: 'Stopped', stateReason: missingProjectionReason },
   Broken: {
     status: 'Faulted',
     stateReason: 'the source code on the server does not compile. Restart the service to redeploy the projection',
