@@ -157,6 +157,9 @@ export interface SharedAccess {
    */
   readonly syncRewrites: () => Promise<bigint>
 
+  /** Returns the position of the newest rewrite that this process has begun to load, or -1n. It does not read the store. */
+  readonly getNewestSeenRewrite: () => bigint
+
   readonly logReplacements: LogReplacements
 
   /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */

@@ -129,6 +129,10 @@ export class ErasureSync {
       )
       this.isStoreUnavailable = !(await withTimeout(pollTimeoutMs, () => pollSucceeded, { fallback: false }))
     }
+    // A poll also times out while it loads a backlog of rewrites, and it can fail halfway through one.
+    if (this.isStoreUnavailable && this.store.getNewestSeenRewrite!() > this.lastRewrite) {
+      return false
+    }
     return !this.isCatchingUp || withTimeout(catchUpTimeoutMs, () => this.caughtUp.then(() => true), { fallback: false })
   }
 

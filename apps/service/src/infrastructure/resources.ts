@@ -1,6 +1,6 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
-import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
+import { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
 import type { LogTaskRunner } from '#ledger'
 import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, removeRestoreDirectory, saveLastUsedPrefix } from '#ledger/open'
 import type { Logger } from '#platform/logging'
@@ -44,6 +44,7 @@ export const openResources = async (
   const opened = await openLedger(settings, logger.child({ context: 'store' }), {
     onWaiting: reportWaiting,
     waitsForHost,
+    overlayPath: getReadModelFilePath(dataDir, 'rewrites'),
   })
   const { store, projections: openProjections } = opened
   try {

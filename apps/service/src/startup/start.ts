@@ -125,7 +125,9 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
 const wasDataDirUsed = ({ dataDir, eventStore }: Settings): boolean => {
   const ledgerFiles = eventStore.kind === 'sqlite' ? [eventStore.path] : []
   const inboxPath = getInboxPath(dataDir)
-  return [inboxPath, `${inboxPath}-lock`, join(dataDir, 'derived'), join(dataDir, 'directory.db'), ...ledgerFiles].some(existsSync)
+  return [inboxPath, `${inboxPath}-lock`, join(dataDir, 'derived', 'directory.db'), join(dataDir, 'directory.db'), ...ledgerFiles].some(
+    existsSync,
+  )
 }
 
 const openInbox = ({ settings: { dataDir, live }, logger }: StartContext): Inbox =>

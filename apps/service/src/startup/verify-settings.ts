@@ -82,7 +82,9 @@ const createChecks = (settings: Settings): Readonly<Record<string, () => CheckRe
 /** Checks a sink before its first use. After that, the signer reports the sink's failures, and they must not prevent recording. */
 const checkNewSink = (sink: string, { dataDir, eventStore }: Settings): CheckResult => {
   const hasLedger =
-    eventStore.kind === 'sqlite' ? existsSync(eventStore.path) && statSync(eventStore.path).isFile() : existsSync(join(dataDir, 'derived'))
+    eventStore.kind === 'sqlite'
+      ? existsSync(eventStore.path) && statSync(eventStore.path).isFile()
+      : existsSync(join(dataDir, 'derived', 'directory.db'))
   if (hasLedger || existsSync(join(sink, 'latest.txt'))) {
     return undefined
   }

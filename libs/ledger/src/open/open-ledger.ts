@@ -18,7 +18,7 @@ import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store
 export const openLedger = async (
   settings: Settings,
   logger: Logger,
-  waitOptions: Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost'> = {},
+  options: Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost' | 'overlayPath'> = {},
 ): Promise<OpenedStore> => {
   const { eventStore } = settings
   // Opening the store creates the database file if it is missing, so look for another ledger first. If the database is gone but its
@@ -26,7 +26,7 @@ export const openLedger = async (
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) {
     await assertNoOtherLedger(settings)
   }
-  const opened = await openStore(eventStore, { logger, ...waitOptions }).catch(async (error: Error) => {
+  const opened = await openStore(eventStore, { logger, ...options }).catch(async (error: Error) => {
     if (error instanceof UnreadableLedgerError || (error instanceof UnusableStoreFileError && error.reason === 'newerFormat')) {
       throw new SettingsError([{ variable: 'EVENT_STORE_URL', message: `names a ledger that cannot be read. ${error.message}` }])
     }

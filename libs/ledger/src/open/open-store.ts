@@ -28,6 +28,8 @@ export interface OpenedStore {
 export interface OpenStoreOptions {
   /** Receives messages for operators. Warnings are informational, and errors require action. Messages never contain events or passwords. */
   readonly logger?: Logger
+  /** On EventStoreDB, the file that keeps the index of rewritten events for the next start. Only one open store can use it. */
+  readonly overlayPath?: string | undefined
   /** How long to retry an unresponsive server, in milliseconds. Default: 10,000. */
   readonly retryForMs?: number
   /**
@@ -64,7 +66,7 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
 
 const openAdapter = async (
   settings: EventStoreSettings,
-  { logger, retryForMs, onWaiting, waitsForHost }: OpenStoreOptions,
+  { logger, retryForMs, onWaiting, waitsForHost, overlayPath }: OpenStoreOptions,
 ): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
@@ -77,7 +79,7 @@ const openAdapter = async (
     store: serverStore,
     projections,
     rewritten,
-  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost })
+  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost, overlayPath })
   const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,
@@ -93,8 +95,8 @@ const openAdapter = async (
 }
 
 /** Opens the event log for reading, while another thread or process has the store open. Throws the same errors as `openStore`. */
-export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
-  settings.kind === 'sqlite' ? openLedgerFile(settings.path) : (await openStore(settings, { logger })).store
+export const openEventLog = async (settings: EventStoreSettings, logger: Logger, overlayPath?: string): Promise<EventLog> =>
+  settings.kind === 'sqlite' ? openLedgerFile(settings.path) : (await openStore(settings, { logger, overlayPath })).store
 
 /** Opens a SQLite ledger without locking or changing it. */
 export const openLedgerFile = (path: string): EventLog => filterForeignEvents(openSqliteEventLog(path), findEventDefect)

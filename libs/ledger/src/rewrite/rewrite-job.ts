@@ -116,7 +116,7 @@ export class RewriteJob {
   rewriteStream(stream: string, computePages: () => AsyncIterable<Replacements>): Promise<void> {
     const isRoomStream = getRoomIdOfStream(stream) !== undefined
     return retryOnConflict(async () => {
-      // A store without locks can move a stream only as a whole. It keeps all replacements in memory anyway.
+      // A store without locks can move a stream only as a whole.
       if (isRoomStream && !this.#deps.store.lockStream) {
         return this.#write((await Array.fromAsync(computePages())).flat())
       }

@@ -20,6 +20,8 @@ export interface EsdbEventStoreOptions {
   readonly prefix?: string | undefined
   /** The streams that must be read completely, even if the server hides some of their events. */
   readonly stateStreams?: readonly string[] | undefined
+  /** The file that indexes the rewritten events. Without it, opening the store reads them all into a temporary file. */
+  readonly overlayPath?: string | undefined
   /** Receives warnings about the connection string, which never include the password. */
   readonly logger?: Logger | undefined
   /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailableError`. Default: 10,000. */
@@ -87,7 +89,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   const signalStream = namePrefix + overlayStream
   const serverStore = withReadAfterConflict(createEsdbEventStore({ connection, reader, retryForMs, head, namePrefix, signalStream }))
   const ledgerStore = withCompleteStateStreams(withStreamPrefix(serverStore, namePrefix), [overlayStream, ...stateStreams])
-  const { store, rewritten } = await createRewritableStore(ledgerStore, logger).catch(async (error: unknown) => {
+  const { store, rewritten } = await createRewritableStore(ledgerStore, logger, options.overlayPath).catch(async (error: unknown) => {
     await connection.close()
     throw error
   })

@@ -26,7 +26,8 @@ export const createProjectorFactory =
     // Log messages are filtered by LOG_LEVEL on the main thread.
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
-    const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
+    const overlayPath = getReadModelFilePath(settings.dataDir, 'rewrites-worker')
+    const store = cleanup.adopt(await openEventLog(settings.eventStore, logger, overlayPath), (resource) => resource.close())
     const getOptions = (name: string) => ({
       ...getReadModelFileOptions(name, settings, store.raw, logger),
       onStatusChange: () => onChange(name),

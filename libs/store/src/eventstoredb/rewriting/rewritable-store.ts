@@ -40,10 +40,10 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  * Adds `rewrite` to a store whose events are immutable. Replacement events are stored in a separate stream and applied on every read.
  * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
-export const createRewritableStore = async (store: ServerStore, logger?: Logger) => {
-  const loader = new OverlayLoader(store, logger)
+export const createRewritableStore = async (store: ServerStore, logger?: Logger, overlayPath?: string) => {
+  const loader = new OverlayLoader(store, logger, overlayPath)
   const mutex = new KeyedMutex()
-  const hasRewrites = (): boolean => loader.overlay.revision >= 0
+  const hasRewrites = (): boolean => loader.newestSeenPosition >= 0n
   const syncRewrites = (): Promise<bigint> => loader.sync()
 
   async function* readStream(
@@ -213,6 +213,8 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger)
     },
     rewrite,
     syncRewrites,
+    getNewestSeenRewrite: () => loader.newestSeenPosition,
+    close: () => store.close().finally(() => loader.close()),
   }
   return {
     store: rewritableStore,

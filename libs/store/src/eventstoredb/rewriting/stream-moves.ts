@@ -1,4 +1,6 @@
+import { LRUCache } from 'lru-cache'
 import type { RecordedEvent } from '#store'
+import { OverlayFile } from './overlay-file.js'
 
 /**
  * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
@@ -21,6 +23,8 @@ export type StreamMove = { readonly from: string; readonly to: string; readonly 
 type NumberedMove = StreamMove & { readonly number: number }
 type EventLocation = Pick<RecordedEvent, 'stream' | 'revision'>
 
+const maxCachedStreams = 2_000
+
 const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
 const takeEvents = (segments: readonly StreamSegment[], count: number): StreamSegment[] =>
@@ -37,28 +41,30 @@ const renumber = (segments: readonly StreamSegment[], offset: number): StreamSeg
  * so only the moves are kept, and each lookup replays those of its stream.
  */
 export class StreamMoves {
-  /** The moves into and out of each stream, oldest first. */
-  readonly #movesByStream = new Map<string, readonly NumberedMove[]>()
-  #count = 0
+  readonly #file: OverlayFile
+  readonly #cache = new LRUCache<string, readonly NumberedMove[]>({ max: maxCachedStreams, memoMethod: (stream) => this.#load(stream) })
+
+  constructor(file = new OverlayFile()) {
+    this.#file = file
+  }
 
   add({ from, to, end }: StreamMove): void {
-    const move = { from, to, end, number: this.#count }
-    this.#count += 1
+    const number = this.#file.add({ from, to, end })
     for (const stream of [from, to]) {
-      // `concat` allocates an array of the exact size. `push` reserves spare room, which adds up over many rooms.
-      this.#movesByStream.set(stream, this.#list(stream).concat(move))
+      this.#file.link('moveByStream', this.#file.toKey(stream), number)
+      this.#cache.delete(stream)
     }
   }
 
   /** Returns true if events were moved into or out of the stream. */
   has(stream: string): boolean {
-    return this.#movesByStream.has(stream)
+    return this.#list(stream).length > 0
   }
 
-  /** Returns where the server stores the events of a stream that readers see, after the first `moveCount` moves. */
-  getSegments(stream: string, moveCount = Infinity): readonly StreamSegment[] {
+  /** Returns where the server stores the events of a stream that readers see, before the move with the number `nextMove`. */
+  getSegments(stream: string, nextMove = Infinity): readonly StreamSegment[] {
     let segments: readonly StreamSegment[] = [{ stream, first: 0, end: Infinity, shift: 0 }]
-    for (const { from, end, number } of this.#list(stream).filter((move) => move.number < moveCount)) {
+    for (const { from, end, number } of this.#list(stream).filter((move) => move.number < nextMove)) {
       segments =
         from === stream
           ? renumber(dropEvents(segments, end), -end)
@@ -67,10 +73,10 @@ export class StreamMoves {
     return segments
   }
 
-  /** Returns where readers see an event, given its location after the first `moveCount` moves. By default, that is on the server. */
-  locate({ stream, revision }: EventLocation, moveCount = 0): EventLocation {
+  /** Returns where readers see an event, given its location before the move `nextMove`. By default, that is on the server. */
+  locate({ stream, revision }: EventLocation, nextMove = 0): EventLocation {
     let currentRevision = revision
-    for (const { from, to, end, number } of this.#list(stream).filter((move) => move.number >= moveCount)) {
+    for (const { from, to, end, number } of this.#list(stream).filter((move) => move.number >= nextMove)) {
       if (from === stream && currentRevision < end) {
         return this.locate({ stream: to, revision: currentRevision }, number + 1)
       }
@@ -79,7 +85,18 @@ export class StreamMoves {
     return { stream, revision: currentRevision }
   }
 
+  /** Returns the moves into and out of a stream, oldest first. */
   #list(stream: string): readonly NumberedMove[] {
-    return this.#movesByStream.get(stream) ?? []
+    if (this.#file.failure) {
+      throw this.#file.failure
+    }
+    return this.#cache.memo(stream)
+  }
+
+  #load(stream: string): readonly NumberedMove[] {
+    return this.#file
+      .find('moveByStream', this.#file.toKey(stream))
+      .map((number) => ({ ...(this.#file.get(number) as StreamMove), number }))
+      .filter(({ from, to }) => from === stream || to === stream)
   }
 }
