@@ -1,14 +1,12 @@
-import { createRetentionService, RewriteRunner } from '#ledger'
 import { openStore } from '#ledger/open'
 import { activitySettings } from '../../support/activity.js'
-import { silentLogger } from '../../support/test-logger.js'
-import { sdkAppId } from '../../support/test-settings.js'
+import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
 import { buildDerivedFiles, generateAgedLines } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
-import { importCallbacks, importLines } from '../ledger.js'
+import { seedExpiredRooms } from '../expired-ledger.js'
+import { importLines } from '../ledger.js'
 import type { Measurement } from '../measurement.js'
 import { measureInRounds } from '../rounds.js'
-import { describePeakMemory } from '../traffic.js'
 import { waitUntilIdle } from '../idle.js'
 
 const server = process.env['TEST_EVENTSTORE_URL']
@@ -20,8 +18,9 @@ const hasServer = (): boolean => {
   return server !== undefined
 }
 const createPrefix = (name: string): string => `${name}${Date.now().toString(36)}`
-const toSettings = (prefix: string) => ({ ...activitySettings, EVENT_STORE_URL: server!, EVENT_STORE_PREFIX: prefix })
-const openLedgerStore = async (prefix: string) => (await openStore({ kind: 'eventstoredb', connectionString: server!, prefix })).store
+const toSettings = (prefix: string, url = server!) => ({ ...activitySettings, EVENT_STORE_URL: url, EVENT_STORE_PREFIX: prefix })
+const openLedgerStore = async (prefix: string, url = server!) =>
+  (await openStore({ kind: 'eventstoredb', connectionString: url, prefix })).store
 
 /** Measures how much an otherwise idle server's log grows per event, including what the projections emit. A position is a byte offset. */
 export async function* measureEventStoreSize(bench: Bench): AsyncGenerator<Measurement> {
@@ -40,57 +39,51 @@ export async function* measureEventStoreSize(bench: Bench): AsyncGenerator<Measu
   yield { what: `bytes of EventStoreDB's log per event, over ${count.toLocaleString('en')} events`, unit: '', values: [bytes / count] }
 }
 
-/** Compares the startup of an empty ledger with one whose rooms have all expired. Reuse `--ledgers` only with the same server. */
+/**
+ * Compares the restart of a ledger whose rooms have all expired with that of a tenth as many rooms. The smaller ledger should have its own
+ * server, because a scan of a shared log would slow down both. Reuse `--ledgers` only with the same servers.
+ */
 export async function* measureExpiredRooms(bench: Bench): AsyncGenerator<Measurement> {
   if (!hasServer()) {
     return
   }
-  const rooms = bench.events / 20
-  const aged = await bench.keep(`expired-rooms-${rooms}`, async (directory) => {
-    const prefix = createPrefix('aged')
-    const startedAt = Date.now() - 365 * 86_400_000
-    await importCallbacks(directory, { run: 'show', shape: 'broadcasts', rooms, startedAt }, 2 * rooms, toSettings(prefix))
-    await expireRooms(prefix, rooms)
-    // After the first start, the server projects the whole ledger, which would slow down the measured starts.
-    await buildDerivedFiles(bench, directory, toSettings(prefix))
-    return { prefix }
+  const rooms = bench.events / 4
+  const restarts = await measureInRounds(bench.rounds, {
+    small: await prepareRestart(bench, rooms / 10, process.env['TEST_EVENTSTORE_BASELINE_URL']),
+    large: await prepareRestart(bench, rooms),
   })
-  const empty = { directory: await bench.createDirectory('empty'), prefix: createPrefix('empty') }
-  const label = `start on EventStoreDB with ${rooms.toLocaleString('en')} expired rooms`
-  const timeStartup = async ({ directory, prefix }: typeof empty) => {
-    const startedAt = performance.now()
-    const service = await bench.service(directory, { ...toSettings(prefix), RETENTION_DAYS: '30' })
-    const seconds = (performance.now() - startedAt) / 1000
-    await waitUntilIdle(service.pid)
-    const memory = describePeakMemory(label, service)
-    await service.stop()
-    return { seconds, memory }
-  }
-  const starts = await measureInRounds(bench.rounds, { empty: () => timeStartup(empty), aged: () => timeStartup(aged) })
-  const baseline = { name: 'empty ledger', values: starts.empty.map(({ seconds }) => seconds) }
-  yield { what: label, unit: 's', values: starts.aged.map(({ seconds }) => seconds), baseline, target: { atMost: 3 } }
-  yield starts.aged.at(-1)!.memory
+  const label = `restart on EventStoreDB with ${rooms.toLocaleString('en')} expired rooms`
+  const compare = (field: keyof (typeof restarts.large)[number]) => ({
+    values: restarts.large.map((restart) => restart[field]),
+    baseline: { name: `${(rooms / 10).toLocaleString('en')} rooms`, values: restarts.small.map((restart) => restart[field]) },
+  })
+  yield { what: `${label}: time until rooms are listed`, unit: 's', ...compare('seconds'), target: { atMost: 2 } }
+  yield { what: `${label}: CPU time until idle`, unit: 's', ...compare('cpuSeconds'), target: { atMost: 2 } }
+  yield { what: `${label}: peak memory`, unit: 'MB', ...compare('peakMb'), target: { atMost: 1.25 } }
+  yield { what: `${label}: peak memory, against the limit`, unit: 'MB', values: compare('peakMb').values, target: { atMost: 500 } }
 }
 
-/** Runs the retention job without a service, which would wait for other instances after each batch. */
-const expireRooms = async (prefix: string, rooms: number): Promise<void> => {
-  const store = await openLedgerStore(prefix)
-  const items = Array.from({ length: rooms }, (_, slot) => ({ roomId: `show-${slot}`, updatedAt: '' }))
-  const { promise: finished, resolve, reject } = Promise.withResolvers()
-  const deps = {
-    store,
-    stamp: { sdkAppId, now: () => new Date().toISOString() },
-    days: 30,
-    roomIndex: { waitFor: async () => true, listRooms: () => ({ items, nextCursor: null }) },
-    derivedFiles: [],
-    logger: Object.assign(silentLogger.child({}), { info: resolve, error: reject }),
-  }
-  const retention = createRetentionService(deps, new RewriteRunner(deps))
-  retention.start()
-  await finished
-  await retention.stop()
-  await store.close()
-  if (retention.status()!.rooms !== rooms) {
-    throw new Error(`Retention emptied ${retention.status()!.rooms} of ${rooms} rooms.`)
+/** Provides a ledger with expired rooms, and returns a function that measures one restart. */
+const prepareRestart = async (bench: Bench, rooms: number, url?: string) => {
+  const { prefix } = await bench.keep(`expired-rooms-${rooms}`, async () => {
+    const ledger = { prefix: createPrefix('aged') }
+    const store = await openLedgerStore(ledger.prefix, url)
+    await seedExpiredRooms(store, rooms).finally(() => store.close())
+    return ledger
+  })
+  const settings = { ...toSettings(prefix, url), RETENTION_DAYS: '30' }
+  const { directory } = await bench.keep(`expired-rooms-${rooms}-indexed`, (dataDir) => buildDerivedFiles(bench, dataDir, settings))
+  return async () => {
+    const startedAt = performance.now()
+    const service = await bench.service(directory, settings)
+    for (let isListed = false; !isListed;) {
+      isListed = (await service.get('/v1/rooms')).status !== 503
+    }
+    const seconds = (performance.now() - startedAt) / 1000
+    await service.caughtUp()
+    await waitUntilIdle(service.pid)
+    const restart = { seconds, cpuSeconds: readCpuTimeMs(service.pid) / 1000, peakMb: readPeakResidentMb(service.pid) }
+    await service.stop()
+    return restart
   }
 }

@@ -57,3 +57,33 @@ export const measureEventStore = async (bench: Bench): Promise<readonly Measurem
   }
   return measurements
 }
+
+/** Sends the same callbacks to a service on each store. Each service is suspended while the other is measured. */
+export const measureCallbacksOnBothStores = async (bench: Bench): Promise<readonly Measurement[]> => {
+  const server = process.env['TEST_EVENTSTORE_URL']
+  if (server === undefined) {
+    console.error('  Skipped because TEST_EVENTSTORE_URL is not set.')
+    return []
+  }
+  const rooms = bench.isQuick ? 500 : 5_000
+  const series: CallbackSeries = { run: 'bench', shape: 'lives', rooms, startedAt: Date.now() - 3_600_000 }
+  const prepare = async (env: Readonly<Record<string, string>>) => {
+    const service = await bench.service(await bench.createDirectory('callbacks'), env)
+    const send = createCallbackSender(bench, service, series)
+    const runRound = async (limits: { readonly count?: number; readonly seconds?: number } = {}): Promise<CallbackLoad> => {
+      service.resume()
+      const load = await send({ connections: 32, ...limits })
+      await service.caughtUp()
+      service.suspend()
+      return load
+    }
+    // Send the first callback of each room before measuring.
+    await runRound({ count: rooms, seconds: 30 })
+    return runRound
+  }
+  const loads = await measureInRounds(bench.rounds, {
+    sqlite: await prepare({}),
+    server: await prepare({ EVENT_STORE_URL: server, EVENT_STORE_PREFIX: `rate${Date.now().toString(36)}` }),
+  })
+  return compareCallbacks('whole lives on EventStoreDB, 32 connections', loads.server, { name: 'SQLite', loads: loads.sqlite }, {})
+}

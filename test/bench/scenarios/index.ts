@@ -10,7 +10,7 @@ import { measureConsole } from './console.js'
 import { measureDashboard } from './dashboard.js'
 import { measureDeliveries } from './deliveries.js'
 import { measureErasure } from './erasure.js'
-import { measureEventStore } from './eventstore.js'
+import { measureCallbacksOnBothStores, measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
@@ -44,6 +44,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'busy-room': measureBusyRooms,
   'busy-room-memory': measureBusyRoomMemory,
   eventstore: measureEventStore,
+  'callbacks-eventstore': measureCallbacksOnBothStores,
   'busy-room-eventstore': measureBusyRoomsOnEventStore,
   'cache-misses': measureCacheMisses,
   rebuild: measureRebuild,
