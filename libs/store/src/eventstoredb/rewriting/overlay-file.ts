@@ -60,7 +60,9 @@ export class OverlayFile {
     this.#salt = hash('sha256', `names ${secret}`, 'base64')
     using cleanup = new DisposableStack()
     try {
-      mkdirSync(dirname(location), { recursive: true })
+      if (!Object.values(transientLocations).includes(location)) {
+        mkdirSync(dirname(location), { recursive: true })
+      }
       this.#db = cleanup.use(new DatabaseSync(location))
       this.#db.exec(schema)
       this.#statements = {

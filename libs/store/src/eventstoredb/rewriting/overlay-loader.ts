@@ -102,7 +102,6 @@ export class OverlayLoader {
     }
     const isFirstLoad = this.loadedAtCount < 0
     this.loadedAtCount = count
-    this.newestSeenPosition = this.overlay.position
     if (!isFirstLoad) {
       this.store.invalidation.invalidate('all')
     }
@@ -156,6 +155,7 @@ export class OverlayLoader {
   private replaceOverlay(overlay: RewriteOverlay): void {
     this.overlay.file.close()
     this.overlay = overlay
+    this.newestSeenPosition = overlay.position
   }
 
   private async readFirstEvent(): Promise<RecordedEvent | undefined> {
