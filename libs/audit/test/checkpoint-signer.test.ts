@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
-import type { EventStore } from '#store'
+import { createClock, type EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble } from '../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
@@ -152,5 +152,37 @@ describe('key rotation', () => {
     expect(await captureSigningError(signer)).toMatchObject({ kind: 'key-replaced' })
     expect(await readCheckpointSizes(store)).toEqual([1])
     expect(await (await createTestSigner(store, newKey)).checkpointNow()).toMatchObject({ size: 2 })
+  })
+})
+
+describe('two signers whose store was rolled back', () => {
+  it('both stop, even if the one that never saw the lost checkpoint has signed a longer log', async () => {
+    const double = await startDouble()
+    const store = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
+    onTestFinished(() => store.close().then(() => double.close()))
+    const key = await registerTestKey(store)
+    const { timestamp: now } = createClock()
+    const first = await createTestSigner(store, key, { now })
+    await appendToStreams(store, 'room-a')
+    await first.checkpointNow()
+    const rollBack = double.backUp()
+    await appendToStreams(store, 'room-b', 'room-b')
+    await first.checkpointNow()
+    await rollBack()
+    await first.auditLog.rebuild()
+    const second = await createTestSigner(store, key, { now })
+    for (const streams of [['room-c'], ['room-c', 'room-c']]) {
+      await appendToStreams(store, ...streams)
+      await second.checkpointNow()
+    }
+
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
+    expect(await captureSigningError(second)).toMatchObject({ kind: 'inconsistent' })
+
+    const restore = await second.acknowledgeRestore({ reason: 'Snapshot', requestedBy: { kind: 'apiKey', id: 'admin' }, metadata: {} })
+    expect(restore).toMatchObject({ checkpoint: { size: 3 }, intactSize: 1 })
+    expect(await captureSigningError(first)).toBeUndefined()
+    const provable = await Promise.all([1, 2, 3, 4].map(openCheckpointStream(store).ofSize))
+    expect(provable.map((checkpoint) => checkpoint?.size)).toEqual([1, 2, undefined, 4])
   })
 })

@@ -28,9 +28,9 @@ export class RestoresController {
   @ApiOperation({
     summary: 'Acknowledge that events were lost, and resume signing',
     description:
-      'The service stops signing checkpoints if the log is no longer consistent with an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. The response is 409 if there is nothing to acknowledge.',
+      'The service stops signing checkpoints if the log is no longer consistent with an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. Without `lostSince`, the response is 409 if there is nothing to acknowledge.',
   })
   async acknowledgeRestore(@Body() body: AcknowledgeRestoreDto, @CurrentRequester() requester: Requester): Promise<PresentedRestore> {
-    return unwrapOrThrow(await this.commandBus.execute(new AcknowledgeRestoreCommand(body.reason, requester)))
+    return unwrapOrThrow(await this.commandBus.execute(new AcknowledgeRestoreCommand(body.reason, requester, body.lostSince)))
   }
 }

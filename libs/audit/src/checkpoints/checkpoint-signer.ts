@@ -44,10 +44,18 @@ const minIntervalMs = 50
 const shutdownTimeoutMs = 3_000
 const maxAttempts = 10
 /**
- * How often to check whether EventStoreDB has run a scavenge (which removes deleted events), or whether another instance has acknowledged
- * a loss of events.
+ * How often to check whether EventStoreDB has run a scavenge (which removes deleted events), or has been rolled back, or whether another
+ * instance has reported or acknowledged a loss of events.
  */
 const watchIntervalMs = 5_000
+
+/** A restore that an administrator reports, whether or not it was detected. */
+interface RestoreDeclaration {
+  /** When the restored copy was made, in RFC 3339 format. */
+  readonly lostSince: string
+  /** Records the consequences first, so that a failure cannot leave a restore record without them. */
+  readonly beforeRecord: () => Promise<void>
+}
 
 type SigningMode = 'if-due' | 'now'
 
@@ -94,6 +102,22 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     return restore
   }
 
+  const isIntact = ({ size, root }: SignedTreeHead): boolean => size <= auditLog.status().size && auditLog.root(size).equals(root)
+
+  /**
+   * Stores a lost checkpoint that only this process knows of, so that the other instances stop signing too, and a restart does not clear
+   * the alarm. If another instance stores a checkpoint first, the next check tries again.
+   */
+  const reportLostCheckpoint = async (restore: RestoreRecord | undefined): Promise<void> => {
+    const isLost = (checkpoint: SignedTreeHead): boolean => !isIntact(checkpoint) && !wasCheckpointLostInRestore(checkpoint, restore)
+    if (largest && isLost(largest) && !(last && isLost(last))) {
+      await checkpoints.add(
+        { ...largest, revision: (last?.revision ?? -1) + 1, restore: restore?.number, reportedLostAt: now() },
+        verifier.keyId,
+      )
+    }
+  }
+
   /** Returns false if another instance saved a checkpoint first. */
   const trySign = async (mode: SigningMode): Promise<boolean> => {
     const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)
@@ -106,16 +130,22 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     // Read the last checkpoint before updating the tree. Otherwise, a checkpoint signed in between could be ahead of the tree.
     last = await checkpoints.last()
     const restore = await loadLatestRestore()
-    if (last && last.size >= (largest?.size ?? 0) && !wasCheckpointLostInRestore(last, restore)) {
-      largest = last
-    }
     const sinkCheckpoint = await publisher?.readLatest(keys, last).catch(async (error: unknown) => {
       // A CSV export continues without a checkpoint, and would be incomplete if the tree were behind.
       await waitForMerkleTreeOrThrow(auditLog)
       throw error
     })
     const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': sinkCheckpoint }
-    const loss = await guard.checkContinuity(selectTreeHeadsToVerify(earlierCheckpoints, restore))
+    const loss = await guard.checkContinuity(selectTreeHeadsToVerify(earlierCheckpoints, restore)).catch(async (error: unknown) => {
+      if (error instanceof UnacknowledgedLossError) {
+        await reportLostCheckpoint(restore)
+      }
+      throw error
+    })
+    // This must follow the check, because another instance may have signed a longer log that does not extend `largest`.
+    if (last && last.size >= (largest?.size ?? 0) && !wasCheckpointLostInRestore(last, restore)) {
+      largest = last
+    }
     if (options.sink) {
       assertSinkRestoreRecorded(options.sink, restore)
     }
@@ -187,15 +217,21 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     })
 
-  /** Returns the size of the newest stored checkpoint that is still consistent with the log, or 0 if there is none. */
-  const findIntactSize = async (): Promise<number> => {
-    const isIntact = ({ size, root }: SignedTreeHead): boolean => size <= auditLog.status().size && auditLog.root(size).equals(root)
-    const checkpoint = last && isIntact(last) ? last : await checkpoints.findLast(isIntact)
+  /** Returns the size of the newest stored checkpoint from before the loss that is consistent with the log, or 0 if there is none. */
+  const findIntactSize = async (lostSince: string | undefined): Promise<number> => {
+    // An instance that had not noticed the loss may have signed again since.
+    const lostTimes = [last, largest].flatMap((checkpoint) => (checkpoint && !isIntact(checkpoint) ? checkpoint.createdAt : []))
+    const isUnaffected = (checkpoint: SignedCheckpoint): boolean =>
+      isIntact(checkpoint) && [...lostTimes, lostSince].every((time) => time === undefined || checkpoint.createdAt <= time)
+    const checkpoint = last && isUnaffected(last) ? last : await checkpoints.findLast(isUnaffected)
     return checkpoint?.size ?? 0
   }
-  const recordRestore = async (acknowledgment: RestoreAcknowledgment): Promise<RestoreRecord | undefined> => {
+  const recordRestore = async (
+    acknowledgment: RestoreAcknowledgment,
+    declaration?: RestoreDeclaration,
+  ): Promise<RestoreRecord | undefined> => {
     // A concurrent request may have acknowledged the loss while this request waited for the mutex.
-    if (!refused?.canAcknowledge) {
+    if (!refused?.canAcknowledge && !declaration) {
       return undefined
     }
     const previous = guard.restore
@@ -213,12 +249,13 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const { size } = auditLog.status()
     const log = {
       head: { size, root: auditLog.root(size) },
-      intactSize: await findIntactSize(),
+      intactSize: await findIntactSize(declaration?.lostSince),
       lostCheckpoints,
       missing,
       previous,
       lastNumberElsewhere: sinkState?.lastRestoreNumber ?? 0,
     }
+    await declaration?.beforeRecord()
     return appendRestore(store, log, acknowledgment)
   }
   const ignoreRefusal = (error: unknown): void => {
@@ -227,16 +264,21 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       logger.warn({ err: error }, 'Could not sign a checkpoint')
     }
   }
-  const acknowledgeRestore = async (acknowledgment: RestoreAcknowledgment): Promise<RestoreRecord | undefined> => {
+  const acknowledgeRestore = async (
+    acknowledgment: RestoreAcknowledgment,
+    declaration?: RestoreDeclaration,
+  ): Promise<RestoreRecord | undefined> => {
     try {
       await sign('if-due')
-      return undefined
+      if (!declaration) {
+        return undefined
+      }
     } catch (error) {
       if (!(error instanceof UnacknowledgedLossError)) {
         throw error
       }
     }
-    const restore = await mutex.runExclusive('sign', () => recordRestore(acknowledgment))
+    const restore = await mutex.runExclusive('sign', () => recordRestore(acknowledgment, declaration))
     // The restore has been recorded, so a signing failure must not fail the request. Signing is retried at the next interval.
     await sign('now').catch(ignoreRefusal)
     return restore
@@ -254,7 +296,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const storeWatcher = new PeriodicTask({
     intervalMs: () => watchIntervalMs,
     run: async () => {
-      if (refused?.canAcknowledge || (await guard.lossDetector.isOutdated())) {
+      if (refused?.canAcknowledge || (await guard.lossDetector.isOutdated()) || (await checkpoints.last())?.note !== last?.note) {
         await sign('if-due')
       }
     },
@@ -319,7 +361,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     checkpointNow: async (): Promise<SignedCheckpoint> => (await sign('now'))!,
     /**
      * Records that an administrator has accepted the loss of events, such as after restoring a backup, and resumes signing.
-     * @returns Undefined if there is nothing to acknowledge.
+     * @returns Undefined if no loss was detected or declared, or if another instance has just recorded one.
      * @throws CheckpointRefusedError if something else prevents signing, such as an unreachable sink.
      * @throws StoreUnavailableError
      */

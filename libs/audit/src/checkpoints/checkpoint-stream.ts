@@ -15,6 +15,8 @@ export interface SignedCheckpoint {
   readonly revision: number
   /** The number of the latest restore that was acknowledged before this checkpoint. Absent if there was none. */
   readonly restore?: number | undefined
+  /** Set if the store had lost this checkpoint, and an instance stored it again at this time. No instance signs until that is acknowledged. */
+  readonly reportedLostAt?: string
 }
 
 /** @throws StoreUnavailableError */
@@ -25,7 +27,7 @@ export const readLastCheckpoint = async (store: EventLog): Promise<SignedCheckpo
 
 /**
  * Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous one, unless a loss of events
- * was acknowledged in between (for example, after restoring a backup).
+ * was reported or acknowledged in between (for example, after restoring a backup).
  */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
@@ -51,10 +53,11 @@ export const openCheckpointStream = (store: EventStore) => {
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
     let candidate = await readLastCheckpoint(store)
     // Restoring a backup can shrink the log, so checkpoint sizes are sorted only between restores. Search each of those periods
-    // separately, newest first.
-    while (candidate && candidate.size > size) {
+    // separately, newest first. A lost checkpoint is the last of its period, and proves nothing about this log.
+    const isMatch = (checkpoint: SignedCheckpoint): boolean => checkpoint.size <= size && checkpoint.reportedLostAt === undefined
+    while (candidate && !isMatch(candidate)) {
       const period = candidate.restore ?? 0
-      candidate = await findLast(({ restore = 0, size: other }) => restore < period || (restore === period && other <= size))
+      candidate = await findLast((other) => (other.restore ?? 0) < period || ((other.restore ?? 0) === period && isMatch(other)))
     }
     return candidate
   }
@@ -68,12 +71,22 @@ export const openCheckpointStream = (store: EventStore) => {
       return checkpoint?.size === size ? checkpoint : undefined
     },
     /** Returns the revision at which the checkpoint was stored, or undefined if another instance has stored a checkpoint first. */
-    add: ({ size, root, note, createdAt, revision, restore }: SignedCheckpoint, keyId: string): Promise<number | undefined> => {
-      const data = { size, root: root.toString('base64'), note, keyId, ...(restore !== undefined && { restore }) }
+    add: (
+      { size, root, note, createdAt, revision, restore, reportedLostAt }: SignedCheckpoint,
+      keyId: string,
+    ): Promise<number | undefined> => {
+      const data = {
+        size,
+        root: root.toString('base64'),
+        note,
+        keyId,
+        ...(restore !== undefined && { restore }),
+        ...(reportedLostAt && { signedAt: createdAt }),
+      }
       return appendAuditRecord(store, checkpointStreamName, revision, {
         type: 'CheckpointSigned',
         data,
-        recordedAt: createdAt,
+        recordedAt: reportedLostAt ?? createdAt,
         identity: note,
       })
     },
@@ -87,4 +100,5 @@ const toCheckpoint = ({ data, metadata, revision }: RecordedEvent): SignedCheckp
   createdAt: String(metadata['recordedAt']),
   revision,
   ...(typeof data['restore'] === 'number' && { restore: data['restore'] }),
+  ...(typeof data['signedAt'] === 'string' && { createdAt: data['signedAt'], reportedLostAt: String(metadata['recordedAt']) }),
 })
