@@ -35,3 +35,22 @@ export const composeSinks: [releases: string, variables: Record<string, string>]
   ['1297896', { AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints/ledger', CHECKPOINT_DIR: '/mnt/checkpoints' }],
   ['1297896', bucketSink],
 ]
+
+/** Files for `erase --file` that list anna and ben: one account per line, JSON, or a table with a column named `account` or `user id`. */
+export const eraseFiles = [
+  'anna\nben\n',
+  '["anna", "ben"]',
+  '[{"account": "anna", "approvedBy": "mia"}, {"account": "ben", "approvedBy": "mia"}]',
+  'Owner;Account\r\nmia;anna\r\nmia;ben\r\n',
+  ...['account,approved by', 'account,requested by', 'user id,handler', 'user id,username', '账号,处理人'].map(
+    (header) => `${header}\nanna,mia\nben,mia\n`,
+  ),
+]
+
+/** Files for `adopt` that list show-1 and show-2. */
+export const adoptFiles = [
+  '# Open rooms\nshow-1\nshow-2\n',
+  '["show-1", "show-2"]',
+  'show-1,Morning\nshow-2,Evening\n',
+  'sep=;\nname;room id\nMorning;show-1\n# Closed;show-3\nEvening;show-2\n',
+]

@@ -24,9 +24,8 @@ export const validateAccountId = (account: string): string | undefined => {
 }
 
 const accountHeader = /^((member[\s_-]*)?accounts?|(用户|主播)?[账帐][号户]|(account|user|用户|[账帐][号户])[\s_-]*ids?):?$/i
-/** Matches the name of a column about a person. */
-const personHeader =
-  /account|user|uid|owner|host|anchor|streamer|subject|person|member|customer|request[eo]r|reporter|applicant|assignee|operator|agent|admin|handler|approver|by$|[账帐][号户]|用户|主播|房主|主体|[人者员]$/i
+/** Matches the name of a column for the data subject, who need not be the holder of the account in another column. */
+const subjectHeader = /subject|主[体體]/i
 /** Matches the name of a column that describes a request. */
 const detailHeader =
   /^(#|no\.?|nr\.?|row|(ticket|case|request)([\s_-]*(id|no\.?|number))?|(requested|received|created)([\s_-]*(at|on))?)$|(\b|_)(date|time)$|^(notes?|comments?|reason|status)$|(日期|时间|序号|工单|备注|原因|状态)$/i
@@ -34,7 +33,7 @@ const detailHeader =
 /** The vaguer the candidate's name is, the fewer other columns are ruled out. */
 const couldAlsoHoldIds = (other: string, candidate: string): boolean => {
   if (accountHeader.test(candidate)) {
-    return personHeader.test(other) && !detailHeader.test(other)
+    return accountHeader.test(other) || (subjectHeader.test(other) && !detailHeader.test(other))
   }
   const mayBeRowNumber = /^ids?:?$/i.test(candidate)
   return mayBeRowNumber || !detailHeader.test(other)

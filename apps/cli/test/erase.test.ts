@@ -117,6 +117,8 @@ it.each([
   'Requests in March\n\nid;User ID\n1;anna\n2;ben\n',
   '"anna";\n"ben";\n',
   '["anna", "ben"]',
+  '# March, by Mia\nTicket,account\n"#101",anna\n# Second week\n102,ben',
+  'account,Ticket,Notes\nanna,#101,"see\n#7,or #8,and\n#9\n"\n# Checked, twice\nben,#102,',
   '{"accounts": [{"id": 1, "account": "anna"}, {"id": 2, "account": "ben"}]}',
 ])('reads both accounts from %j', async (content) => {
   const file = join(createLedger().directory, 'list')
@@ -153,6 +155,12 @@ it.each([
   'account,note\nanna,\n,ben',
   'anna\naccount\nben',
   '#anna\nben',
+  'Ticket,account,Notes\n#101,anna,by letter\n102,ben,by mail',
+  'Ticket;account;Notes\n102;ben;by mail\n # 101;anna;"by letter; signed"',
+  'Ticket\taccount\tNotes\n#DIV/0!\tanna\n102\tben\tby mail',
+  'Ticket,account,Notes\n#101,anna,a 5" photo\n102,ben,by mail',
+  'account,Notes\n#anna,by letter, signed\nben,by mail',
+  '{"owner": "ben", "accounts": ["anna"]}',
   '1.44115E+17',
   '{"name": "anna", "tags": ["vip"]}',
 ])('rejects the unclear list %j without naming an account', async (content) => {
@@ -184,7 +192,7 @@ it.each([
   ['Ticket,Data subject,Owner\nT-1,anna,ben', 'data subject'],
   ['Ticket;Betroffener;Owner\nT-1;anna;ben', 'Betroffener'],
   ['Account,Data subject (ID)\nben,anna', 'Data subject (ID)'],
-  ['Account,Handled by\nanna,ben', 'Account'],
+  ['账号,数据主体\nben,anna', '数据主体'],
   ['工单,申请人,主播\n1,anna,ben', '申请人'],
   ['{"accounts":[{"subject":"anna","owner":"ben"}]}', 'subject'],
 ])('reads %j only if --column selects the column', async (content, column) => {

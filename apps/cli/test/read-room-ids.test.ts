@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { formatCsvRow } from '#formats'
 import { readRoomIds } from '../src/adopt/read-room-ids.js'
 
@@ -91,4 +91,20 @@ it.each([
 
 it.each(['', '[]', 'id,room\n', 'room id,name\n', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
   await expect(readIdsFrom(content)).rejects.toThrow('contains no room IDs')
+})
+
+it.each([
+  'name,room id\nMorning,show-1\n#1 Karaoke,show-2\nEvening,show-3',
+  'name,room id\nMorning,show-1\nshow-2,\nEvening,show-3',
+  'name,room\nMorning,show-1\nNoon,room\nEvening,show-3',
+  'name,room\nMorning,show-1\nNoon,---\nEvening,show-3',
+  '# Open rooms\nshow-1,Morning\n# 2,Noon\nshow-3,Evening',
+  '# Open rooms\nshow-1\n#2\nshow-3',
+])('reports the row that it skips in %j', async (content) => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+
+  expect(await readIdsFrom(content)).toEqual(['show-1', 'show-3'])
+  expect(write.mock.calls.join()).toContain('Skipping line 3')
+  expect(write.mock.calls.join()).not.toContain('Open rooms')
 })

@@ -1,4 +1,4 @@
-import { findIdColumn, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
+import { findIdColumn, isIdHeader, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 
 const commentLine = /^[ \t]*(#|\/\/).*$/gm
 /**
@@ -52,7 +52,14 @@ const listItems = (value: unknown, kind: IdKind): readonly unknown[] => {
   if (Array.isArray(value)) {
     return value.flatMap((item: unknown) => (Array.isArray(item) && item.some((cell) => !isObject(cell)) ? [item] : listItems(item, kind)))
   }
-  if (!isObject(value) || findId(value, kind) !== undefined) {
+  if (!isObject(value)) {
+    return [value]
+  }
+  if (findId(value, kind) !== undefined) {
+    const idFields = Object.entries(value).filter(([name]) => isIdHeader(name, kind))
+    if (idFields.length > 0 && idFields.every(([, field]) => Array.isArray(field))) {
+      throw new UnclearListError(`An object has both an ID and a list of ${kind.noun}s. Keep only the list.`)
+    }
     return [value]
   }
   const children = Object.values(value).filter(isObject)

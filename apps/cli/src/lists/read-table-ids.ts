@@ -4,9 +4,17 @@ import { printError } from '../run-command.js'
 import { findIdColumn, isIdHeader, quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 
 interface Row {
-  /** The line number, starting at 1. */
+  /** The number of the row's last line, starting at 1. */
   readonly line: number
+  /** More than 1 if a quoted cell contains a line break. */
+  readonly lineCount: number
   readonly cells: readonly string[]
+}
+
+interface Table {
+  readonly rows: readonly Row[]
+  /** Undefined for a list with one ID per line. */
+  readonly delimiter?: string
 }
 
 interface Header {
@@ -25,7 +33,7 @@ const maxTitleRows = 20
 /**
  * Reads IDs from a table, or from a list with one ID per line. If no header identifies the ID column, the first column is used,
  * unless the list is strict.
- * Skipped title, header, and total rows are reported to the user, in case they contain real IDs.
+ * Every skipped line that may contain a real ID is reported to the user.
  * @throws UnclearListError
  */
 export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[] => {
@@ -35,9 +43,9 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const content = declaredDelimiter === undefined ? lines : lines.with(0, '')
   // A header whose first column is `#`, for the row number, is not a comment.
   const body = content.map((line) => line.replace(/^#(?=[,;\t])/, '"#"'))
-  const allRows = parseRows(body, declaredDelimiter, kind)
-  const totalRows = new Set(allRows.filter(isTotalRow))
-  const rows = allRows.filter((row) => !totalRows.has(row))
+  const table = parseTable(body, declaredDelimiter, kind)
+  const totalRows = new Set(table.rows.filter(isTotalRow))
+  const rows = table.rows.filter((row) => !totalRows.has(row))
   const header = findHeader(rows, kind)
   if (!header && kind.column !== undefined) {
     throw new UnclearListError(`--column must be a name in the table's header, but no column is named ${quoteId(kind.column)}.`)
@@ -46,9 +54,13 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const column = header?.column ?? findFirstUsedColumn(rows.slice(firstDataRow))
   // The header appears more than once if several files were concatenated.
   const repeatedHeader = header && rows[header.rowIndex]!.cells[column]
-  const isLayoutRow = ({ cells }: Row): boolean => cells[column] === repeatedHeader || tableDecoration.test(cells[column] ?? cells[0]!)
-  const dataRows = rows.slice(firstDataRow).filter((row) => !header || !isLayoutRow(row))
+  const isLayoutRow = ({ cells }: Row): boolean =>
+    header !== undefined && (cells[column] === repeatedHeader || tableDecoration.test(cells[column] ?? cells[0]!))
+  const dataRows = rows.slice(firstDataRow).filter((row) => !isLayoutRow(row))
+  const comments = listComments(body, table)
+  const headerRow = header && rows[header.rowIndex]
   if (kind.isStrict) {
+    assertNoCommentIsData(comments, headerRow, kind)
     assertNothingIsGuessed(body, rows, dataRows, header, kind)
   }
   for (const [index, { line, cells }] of rows.slice(0, firstDataRow).entries()) {
@@ -57,6 +69,13 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   }
   for (const { line } of totalRows) {
     printError(`Skipping line ${line}, which looks like a total. If it has an ID, put that ID in a file of its own.`)
+  }
+  for (const { line } of comments.filter(mayBeData)) {
+    printError(`Skipping line ${line}, which starts with #. If it is not a comment, put its first cell in double quotes.`)
+  }
+  const isDecoration = ({ cells }: Row): boolean => cells.every((cell) => cell === '' || tableDecoration.test(cell))
+  for (const { line } of rows.slice(firstDataRow).filter((row) => (isLayoutRow(row) || !row.cells[column]) && !isDecoration(row))) {
+    printError(`Skipping line ${line}, which repeats the header or has no ${kind.noun}.`)
   }
   if (rows.some(({ cells }) => cells.length > 1)) {
     printError(`Reading the file as a table with ${kind.noun}s in ${column === 0 ? 'the first column' : `column ${column + 1}`}.`)
@@ -85,6 +104,35 @@ const hasDateColumn = (entry: string): boolean => {
   return parts.length > 1 && parts.some((part) => dateOrTimestamp.test(part))
 }
 
+/** Returns the lines that start with `#` outside a quoted cell, split into cells as if they were data. */
+const listComments = (lines: readonly string[], { rows, delimiter }: Table): readonly Row[] => {
+  const rowLines = new Set(rows.flatMap(({ line, lineCount }) => Array.from({ length: lineCount }, (_, offset) => line - offset)))
+  const split = (text: string): string[] => (delimiter === undefined ? [text] : text.replaceAll(/"[^"]*"/g, '""').split(delimiter))
+  return lines.flatMap((text, index) =>
+    /^\s*#/.test(text) && !rowLines.has(index + 1) ? [{ line: index + 1, lineCount: 1, cells: split(text.trimStart()) }] : [],
+  )
+}
+
+/** Matches a value such as `#101` or `#DIV/0!`. A comment usually has a space after its `#`. */
+const valueWithHash = /^#+[^\s#]/
+
+const mayBeData = ({ cells }: Row): boolean => cells.length > 1 || valueWithHash.test(cells[0]!)
+
+/** @throws UnclearListError if a comment has the form of an entry, because it may or may not have been commented out on purpose */
+const assertNoCommentIsData = (comments: readonly Row[], headerRow: Row | undefined, { noun }: IdKind): void => {
+  for (const { line, cells } of comments) {
+    const isInTable = headerRow !== undefined && line > headerRow.line && headerRow.cells.length > 1 && cells.length > 1
+    if (isInTable && (cells.length === headerRow.cells.length || valueWithHash.test(cells[0]!))) {
+      throw new UnclearListError(
+        `Line ${line} starts with #, but looks like a row of the table. To include it, put its first cell in double quotes. Otherwise, remove it.`,
+      )
+    }
+    if (/^#[^\s#]+\s*$/.test(cells.join())) {
+      throw new UnclearListError(`If line ${line} is a comment, add a space after the #. If it is one ${noun}, put it in double quotes.`)
+    }
+  }
+}
+
 /** @throws UnclearListError if a line could be read in two ways, or if a line that may have an ID would be skipped */
 const assertNothingIsGuessed = (
   lines: readonly string[],
@@ -94,10 +142,6 @@ const assertNothingIsGuessed = (
   { noun }: IdKind,
 ): void => {
   const quotingHint = `If the whole line is one ${noun}, put it in double quotes.`
-  const commentIndex = lines.findIndex((line) => /^\s*#[^\s#]+\s*$/.test(line))
-  if (commentIndex >= 0) {
-    throw new UnclearListError(`If line ${commentIndex + 1} is a comment, add a space after the #. ${quotingHint}`)
-  }
   const width = header ? rows[header.rowIndex]!.cells.length : 1
   const isTitle = ({ cells }: Row): boolean => /\s|列表|名单/.test(cells.join('')) || cells.length < width
   const skippedRow = rows.slice(0, header?.rowIndex ?? 0).find((row) => !isTitle(row))
@@ -124,24 +168,24 @@ const assertNothingIsGuessed = (
 }
 
 /** Splits the lines into cells if they form a table. Otherwise, each line is one cell. Blank rows and comments are dropped. */
-const parseRows = (lines: readonly string[], declaredDelimiter: string | undefined, kind: IdKind): readonly Row[] => {
+const parseTable = (lines: readonly string[], declaredDelimiter: string | undefined, kind: IdKind): Table => {
   const text = lines.join('\n')
   const declaredTable = declaredDelimiter === undefined ? undefined : parseCsv(text, declaredDelimiter)
-  const tables = defaultDelimiters.map((delimiter) => parseCsv(text, delimiter)).filter((rows) => rows !== undefined)
-  const hasHeaderWithColumns = (rows: readonly Row[]): boolean => {
+  const tables = defaultDelimiters.map((delimiter) => parseCsv(text, delimiter)).filter((table) => table !== undefined)
+  const hasHeaderWithColumns = ({ rows }: Table): boolean => {
     const header = findHeader(rows, kind)
     return header !== undefined && rows[header.rowIndex]!.cells.length > 1
   }
   // An ID may contain any punctuation, as in `auth0|7`, and a fragment of one ID could match another.
   const tableWithoutHeader = kind.isStrict ? undefined : tables.find(hasRegularColumns)
-  const isQuotedList = (rows: readonly Row[]): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.slice(1).join('') === '')
+  const isQuotedList = ({ rows }: Table): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.slice(1).join('') === '')
   const table = declaredTable ?? tables.find(hasHeaderWithColumns) ?? tableWithoutHeader ?? tables.find(isQuotedList)
-  const toRow = (line: string, index: number): Row => ({ line: index + 1, cells: [line.trim()] })
-  return table ?? lines.map(toRow).filter(({ cells: [id] }) => id !== '' && !id!.startsWith('#'))
+  const toRow = (line: string, index: number): Row => ({ line: index + 1, lineCount: 1, cells: [line.trim()] })
+  return table ?? { rows: lines.map(toRow).filter(({ cells: [id] }) => id !== '' && !id!.startsWith('#')) }
 }
 
 /** Returns undefined if the text is not valid CSV with this delimiter. */
-const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined => {
+const parseCsv = (text: string, delimiter: string): Table | undefined => {
   try {
     const options = {
       delimiter,
@@ -154,10 +198,15 @@ const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined =
     }
     // Remove the leading `=` from cells such as ="0042". That notation stops spreadsheets from dropping leading zeros.
     const csv = text.replace(/(?<=^|[,;\t|])=(?="[^"]*")/gm, '')
-    const rows = parse(csv, options) as unknown as { info: { lines: number }; record: string[] }[]
-    return rows
-      .map(({ info, record }) => ({ line: info.lines, cells: record.map((cell) => decodeCsvCell(cell).trim()) }))
+    const records = parse(csv, options) as unknown as { info: { lines: number }; record: string[] }[]
+    const rows = records
+      .map(({ info, record }) => ({
+        line: info.lines,
+        lineCount: record.join().split('\n').length,
+        cells: record.map((cell) => decodeCsvCell(cell).trim()),
+      }))
       .filter(({ cells }) => cells.some((cell) => cell !== ''))
+    return { rows, delimiter }
   } catch {
     return undefined
   }
@@ -167,7 +216,7 @@ const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined =
  * Returns true if the rows below any title rows form a table: at least two rows and two columns, with the same number of cells in every
  * row.
  */
-const hasRegularColumns = (rows: readonly Row[]): boolean => {
+const hasRegularColumns = ({ rows }: Table): boolean => {
   const dataRows = rows.slice(countTitleRows(rows))
   const width = dataRows[0]?.cells.length ?? 0
   return dataRows.length >= 2 && width >= 2 && dataRows.every(({ cells }) => cells.length === width)
