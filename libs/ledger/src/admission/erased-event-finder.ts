@@ -3,13 +3,20 @@ import { KeyedMutex, yieldIfBusy } from '#async'
 import type { AuditLog } from '#audit'
 import { toUnixMs } from '#live-engine'
 import { listErasedCallbackTimes, maxVendorClockLeadMs, noCallbackTime } from '#room'
-import type { EventLog, EventToAppend, JsonObject, RecordedEvent } from '#store'
+import { StoreUnavailableError, type EventLog, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
 import { readOptionalStream } from '../stored-events/stream-pages.js'
 import { callbackStreams } from '../streams.js'
 import type { ErasureBounds } from './erasure-tracker.js'
 
 export type EventIndex = Pick<AuditLog, 'readEvents' | 'indexOf' | 'position' | 'status'>
+
+/** A damaged index is not the callback's fault. The index repairs itself, and the caller reads the log meanwhile. */
+export const ignoreIndexError = (error: unknown): undefined => {
+  if (error instanceof StoreUnavailableError) {
+    throw error
+  }
+}
 
 /** The details of a callback that an erasure keeps, apart from its time. */
 export interface CallbackRemainder {
@@ -46,6 +53,8 @@ class ErasedCallbacks {
   }
 }
 
+const createEmptyResult = () => ({ erased: new ErasedCallbacks(), recordedIds: new Set<string>() })
+
 export interface ErasedEventQuery {
   readonly times: readonly string[]
   readonly eventIds: readonly string[]
@@ -77,22 +86,32 @@ export class ErasedEventFinder {
    * @throws StoreUnavailableError
    */
   async find({ times, eventIds, areTimesPlausible }: ErasedEventQuery, bounds: ErasureBounds) {
-    const found = { erased: new ErasedCallbacks(), recordedIds: new Set<string>() }
-    const index = this.#index
     // All callbacks without a time share one key, so the index would read them again for each batch of an import.
-    if (index && (index.position() >= bounds.position || index.status().caughtUp) && !times.includes(noCallbackTime)) {
-      // While an erasure runs, the index still lists a rewritten event under its old ID.
-      for await (const event of index.readEvents([{ eventIds }, { erasedCallbackTimes: times }], { upTo: bounds.position })) {
-        found.erased.add(event)
-        found.recordedIds.add(event.id)
-      }
-      return found
+    const indexed = times.includes(noCallbackTime) ? undefined : await this.#searchIndex(times, eventIds, bounds).catch(ignoreIndexError)
+    if (indexed) {
+      return indexed
     }
+    const found = createEmptyResult()
     const latestErasedMs = Date.parse(bounds.recordedAt) + maxVendorClockLeadMs
     if (areTimesPlausible && times.every((time) => (toUnixMs(time) ?? 0) > latestErasedMs)) {
       return found
     }
     return { ...found, erased: await this.#mutex.runExclusive('scan', () => this.#scan()) }
+  }
+
+  /** Returns undefined if there is no index, or if it has not reached the erasure. */
+  async #searchIndex(times: readonly string[], eventIds: readonly string[], { position }: ErasureBounds) {
+    const index = this.#index
+    if (!index || (index.position() < position && !index.status().caughtUp)) {
+      return undefined
+    }
+    const found = createEmptyResult()
+    // While an erasure runs, the index still lists a rewritten event under its old ID.
+    for await (const event of index.readEvents([{ eventIds }, { erasedCallbackTimes: times }], { upTo: position })) {
+      found.erased.add(event)
+      found.recordedIds.add(event.id)
+    }
+    return found
   }
 
   /** Reads the whole log, or only the streams that were rewritten since the last call. */

@@ -1,7 +1,7 @@
 import { importedCallbackSource } from '#live-engine'
 import { isBeforeHook } from '#room'
 import { createDeduplicatingAppender, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
-import type { EventIndex } from '../admission/erased-event-finder.js'
+import { ignoreIndexError, type EventIndex } from '../admission/erased-event-finder.js'
 import type { EnvelopeContext } from '../envelope.js'
 import { toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'
 
@@ -28,10 +28,11 @@ export const createRawCallbackAppender = (deps: RawCallbackAppenderDeps) => {
       return appendOnce(stream, events, () => true)
     }
     const indexedPosition = index?.position() ?? -1n
+    const unindexedEvents = index && (await removeIndexedEvents(index, events).catch(ignoreIndexError))
     const earliestMs = Math.min(...repeatable.map(getEarliestRecordingMs))
     const isSearchLimit = ({ position, metadata }: RecordedEvent): boolean =>
-      position <= indexedPosition || Date.parse(String(metadata['recordedAt'])) < earliestMs
-    return appendOnce(stream, index ? await removeIndexedEvents(index, events) : events, isSearchLimit)
+      (unindexedEvents !== undefined && position <= indexedPosition) || Date.parse(String(metadata['recordedAt'])) < earliestMs
+    return appendOnce(stream, unindexedEvents ?? events, isSearchLimit)
   }
 }
 
