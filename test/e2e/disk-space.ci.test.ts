@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { openAuditLogWriter } from '#audit'
 import { checkDiskSpace } from '#ledger/checklist'
 import { openStore } from '#ledger/open'
+import { readDiskSpace } from '#store/sqlite-file'
 import { DiskMonitor } from '../../apps/service/src/health/disk-monitor.js'
 import { startService } from '../../apps/service/src/startup/start.js'
 import { callProgram } from '../support/call-program.js'
@@ -79,4 +80,10 @@ it.each(['store', 'readModel'])('compacts the %s only if the reserve for callbac
   await expect(file.compact()).rejects.toThrow(/needs 251 MB .* has 250 MB/)
   freeMb = 251
   await expect(file.compact()).resolves.toBeUndefined()
+})
+
+it('counts free space in fragments on virtiofs, whose block size is 256 times as large', () => {
+  vi.mocked(fs.statfsSync).mockReturnValue({ bsize: 1_048_576, frsize: 4096, blocks: 250_000, bavail: 12_800 })
+
+  expect(readDiskSpace(dataDir)).toEqual({ freeBytes: 52_428_800, reservedBytes: 51_200_000 })
 })

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs'
+import fs, { readFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { openRoomIndex } from '../src/index.js'
 import { recordMigrationEvents } from './support/migration-events.js'
 import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from './support/open.js'
@@ -31,6 +32,22 @@ describe('the room index of version 0.3.0', () => {
     expect(roomIndex.position()).toBe(await store.head())
     await roomIndex.stop()
     expect(readTables(file)).toEqual(readTables(rebuiltFile))
+  })
+
+  it('is rebuilt if the migration would use the space that is reserved for callbacks', async () => {
+    const { store, file } = await createOldIndex()
+    const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue({ bsize: 1e6, blocks: 20_000, bavail: 250 })
+    syncBuiltinESMExports()
+    onTestFinished(() => {
+      statfs.mockRestore()
+      syncBuiltinESMExports()
+    })
+
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+
+    expect(roomIndex.messages.join()).toMatch(/could not be migrated.*free space/)
+    expect(getPageItems(roomIndex.listOnAirPeriods('show', { limit: 9 }))).toMatchObject([{ account: 'anna' }])
   })
 
   it.each(['DROP TABLE actions', "UPDATE on_air_events SET view = 'anna'"])('is rebuilt after %s', async (damageSql) => {

@@ -5,10 +5,13 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import type { RawEventLog } from '#store'
 import {
+  assertFreeSpace,
   inTransaction,
   isSqliteBusyError,
   isSqliteError,
   lockSqliteFile,
+  measureUsedBytes,
+  NotEnoughSpaceError,
   acquireFileSwapLock,
   consumeCleanShutdownMarker,
   writeCleanShutdownMarker,
@@ -141,10 +144,12 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
   if (migration) {
     logger?.info({ file }, `Migrating ${file} from format version ${String(version)} to ${formatVersion}`)
     try {
+      // The new tables, the write-ahead log, and the copy that VACUUM makes can each be as large as the data. A rebuild frees the file first.
+      assertFreeSpace(file, 3 * measureUsedBytes(db))
       migrateTables(db, migration, listSchemaObjects(expected), formatVersion)
     } catch (error) {
       // The message of a JSON error quotes the row, which may name a person.
-      return `could not be migrated (${isSqliteError(error) ? getErrorMessage(error) : 'a row is invalid'})`
+      return `could not be migrated (${isSqliteError(error) || error instanceof NotEnoughSpaceError ? getErrorMessage(error) : 'a row is invalid'})`
     }
   }
   if (!isDeepStrictEqual(listSchemaObjects(db), listSchemaObjects(expected))) {

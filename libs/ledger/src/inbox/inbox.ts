@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { StoreUnavailableError } from '#store'
-import { inTransaction, isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
+import { inTransaction, isSqliteBusyError, lockSqliteFile, readDiskSpace } from '#store/sqlite-file'
 import {
   createPrivateFile,
   damagedFileInfix,
@@ -110,8 +110,8 @@ export class Inbox {
     if (performance.now() - this.failedAt < failureTtlMs || !existsSync(this.options.dataDir)) {
       return 'the inbox cannot be written'
     }
-    const { bavail, bsize } = statfsSync(this.options.dataDir)
-    return bavail * bsize < minFreeDiskBytes ? "the inbox's disk is full" : undefined
+    const space = readDiskSpace(this.options.dataDir)
+    return space && space.freeBytes < minFreeDiskBytes ? "the inbox's disk is full" : undefined
   }
 
   /**
