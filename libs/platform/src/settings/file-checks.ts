@@ -117,6 +117,8 @@ export const checkDataDirectory = (dataDir: string): string | undefined => {
   const derivedFiles = existsSync(derivedDir) ? readdirSync(derivedDir) : []
   return [
     ...serviceFiles.map((name) => checkFileAccess(join(dataDir, name))),
+    // The service replaces this file instead of writing to it.
+    checkFileAccess(join(dataDir, 'instance.json'), constants.R_OK),
     ...derivedFiles.map((name) => checkFileAccess(join(derivedDir, name), undefined, resolve(derivedDir))),
   ].find((problem) => problem !== undefined)
 }
