@@ -36,3 +36,17 @@ it('the systemd unit has the same memory limit as the Helm chart', () => {
 it("the systemd unit sets the service's Node flags", () => {
   expect(readFileSync(unitFile, 'utf8')).toContain(`Environment="NODE_OPTIONS=${serviceNodeFlags.join(' ')}"`)
 })
+
+it('the systemd unit pauses after an invalid setting, because a waiting connection would start the service again at once', () => {
+  const script = /^\/bin\/sh -c '(.*)'$/.exec(unit['ExecStopPost'])![1]!.replaceAll('$$', '$')
+  const runAfter = (EXIT_STATUS: string) =>
+    spawnSync('/bin/sh', ['-c', `sleep() { echo $1; }; ${script}`], { env: { EXIT_STATUS }, encoding: 'utf8' })
+
+  expect(unit).not.toHaveProperty('RestartPreventExitStatus')
+  expect(runAfter('78')).toMatchObject({ status: 0, stdout: '5\n' })
+  expect(runAfter('0')).toMatchObject({ status: 0, stdout: '' })
+})
+
+it("the systemd unit keeps Node's compile cache across restarts", () => {
+  expect(readFileSync(unitFile, 'utf8')).toContain(`Environment=NODE_COMPILE_CACHE=/var/cache/${unit['CacheDirectory']}\n`)
+})
