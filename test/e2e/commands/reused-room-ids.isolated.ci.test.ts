@@ -50,10 +50,19 @@ it.each(['retention', 'an erasure'])('gives a room a new ETag when its ID is use
   await waitForExpiry(RoomId)
 
   await rooms.actAtVendor('create', RoomId)
+  await expect.poll(async () => (await world.api('get', `/v1/rooms/${RoomId}`)).status).toBe(200)
   const { headers, body } = await rooms.reconcile(RoomId).expect(200)
 
   expect(headers['etag']).toMatch(/^"\d+\.g[\da-f]+"$/)
-  await rooms.destroy(RoomId).set('If-Match', `"${body.revision}"`).expect(412)
+  await world.api('get', `/v1/rooms/${RoomId}`).set('If-None-Match', `"${body.revision}"`).expect(200)
+  await rooms
+    .destroy(RoomId)
+    .set('If-Match', `"${body.revision}.g0", "${body.revision + 1}"`)
+    .expect(412)
+  await rooms
+    .destroy(RoomId)
+    .set({ ...confirmed, 'If-Match': `W/"${body.revision}-gzip"` })
+    .expect(200)
   // A room from before keeps its plain tag, and a key whose command never began can still be used.
   await handOver().expect(200)
   expect(await getEtag('other')).toMatch(/^"\d+"$/)

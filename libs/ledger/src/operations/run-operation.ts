@@ -5,6 +5,7 @@ import { type OperationCommand, decideRequest, isOperationOpen, type Operation, 
 import { type EventStore, StoreUnavailableError } from '#store'
 import { deriveId } from '../envelope.js'
 import type { RoomVersion } from '../reading/room-generations.js'
+import { selectCurrentRevisions } from './if-match.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { claimIdempotencyKey, findIdempotencyKeyClaim, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
@@ -75,15 +76,6 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
   // The vendor does not guarantee ordering, so send only one request per room at a time.
   const enqueue = createCommandQueue(deps.roomMutex)
 
-  /** Drops the versions that are not current. `decideRequest` checks the revision again when it appends. */
-  const selectCurrentRevisions = async (roomId: string, versions: readonly (RoomVersion | '*')[]): Promise<readonly (number | '*')[]> => {
-    const { factRevision } = await ledger.loadCurrent(roomId)
-    const generation = factRevision < 0 ? undefined : await ledger.readGeneration(roomId, factRevision)
-    return versions
-      .filter((version) => version === '*' || (version.revision === factRevision && version.generation === generation))
-      .map((version) => (version === '*' ? version : version.revision))
-  }
-
   const recordAndCall = async (
     command: OperationCommand,
     { idempotencyKey, ifMatch, callVendor }: OperationRequest,
@@ -92,7 +84,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) {
       return { refused: 'idempotency-key-reused' }
     }
-    const revisions = ifMatch && (await selectCurrentRevisions(command.roomId, ifMatch))
+    const revisions = ifMatch && (await selectCurrentRevisions(deps, command.roomId, ifMatch))
     const {
       result: decision,
       appended,
