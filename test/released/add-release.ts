@@ -1,13 +1,14 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
+import { startPostgres } from '../support/postgres.js'
 import { runReleaseScenario } from './scenario.js'
-import { eraseAccountAndAddExpiredRoom, placeLegalHolds, sendBacklog, waitForRetention } from './erased-data.js'
-import { describeModuleExports } from './module-exports.js'
+import { eraseAccountAndAddExpiredRoom, placeLegalHolds, resumeRetention, sendBacklog } from './erased-data.js'
+import { describeModuleExports, listExportedNames } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
 import { buildReleaseSettings } from './release-settings.js'
 
@@ -16,7 +17,8 @@ import { buildReleaseSettings } from './release-settings.js'
  *
  *   npm run add-release -- CHECKOUT
  *
- * CHECKOUT is a checkout of the release in which `npm ci` and `npm run build` have run. It defaults to `.`.
+ * CHECKOUT is a checkout of the release in which `npm ci` and `npm run build` have run. It defaults to `.`. PostgreSQL must be
+ * installed. Afterward, add the settings and input files from the release's manual to `manual-inputs.ts`.
  */
 const checkout = resolve(process.argv[2] ?? '.')
 const main = join(checkout, 'dist/apps/cli/src/main.js')
@@ -34,7 +36,8 @@ const readSettingNames = (): string[] => {
 /** Reads the arguments and options of a command and its subcommands from `--help`, keyed by command name. */
 const readCommands = (path: readonly string[] = []): Record<string, { arguments: string; options: string[] }> => {
   const help = execFileSync(node, [main, ...path, '--help'], { encoding: 'utf8', env: { ...process.env, COLUMNS: '200' } })
-  const [, names = ''] = help.split('\nCommands:\n')
+  // The commands follow the options, under one heading or several.
+  const [, names = ''] = help.split('\nOptions:\n')
   const commands = [...names.matchAll(/^ {2}([a-z][\w-]*)/gm)].map(([, name]) => name!).filter((name) => name !== 'help')
   const options = [...help.matchAll(/^ {2}(-\S.*?)(?: {2}|$)/gm)].map(([, flags]) => flags!).filter((flags) => !flags.startsWith('-h,'))
   const definition = { arguments: /^Usage: .*?((?: [<[](?!options|command)\S+)*)$/m.exec(help)?.[1]?.trim() ?? '', options }
@@ -82,16 +85,36 @@ const stopRelease = async (): Promise<void> => {
   await sleep(500)
 }
 
-/** Restores a fresh backup, which leaves a restore record in the ledger. Only the restored directory goes into the fixture. */
+const runCommand = (args: readonly string[], settings: object = {}): void => {
+  execFileSync(node, [main, ...args], { cwd: workingDirectory, env: { ...env, ...settings } })
+}
+
+/**
+ * Loses the ledger and restores a fresh backup, which leaves a restore record and pauses retention. A second backup leaves its time in the
+ * data directory. Only that directory goes into the fixture.
+ */
 const backUpAndRestore = (): void => {
-  for (const args of [
-    ['backup', 'backup'],
-    ['restore', 'backup', '--reason', 'Restore drill'],
-  ]) {
-    execFileSync(node, [main, ...args], { cwd: workingDirectory, env })
+  runCommand(['backup', 'backup'])
+  for (const file of globSync(join(workingDirectory, env.DATA_DIR, 'room-ledger.db*'))) {
+    rmSync(file)
   }
+  runCommand(['restore', 'backup', '--reason', 'Restore drill'])
+  runCommand(['backup', 'second-backup'])
   for (const name of readdirSync(workingDirectory).filter((entry) => entry !== env.DATA_DIR)) {
     rmSync(join(workingDirectory, name), { recursive: true })
+  }
+}
+
+/** Runs `sync` on an empty database, and returns the SQL that recreates its tables. */
+const dumpWarehouse = async (url: string): Promise<string> => {
+  const postgres = await startPostgres()
+  try {
+    runCommand(['sync', '--service', url, '--key-file', join(env.DATA_DIR, 'sandbox-api-key'), '--to', 'postgres://'], postgres.env)
+    const dump = execFileSync('pg_dump', ['--no-owner'], { env: { ...env, ...postgres.env }, encoding: 'utf8', maxBuffer: 2 ** 28 })
+    // Older versions of psql do not know these commands.
+    return dump.replaceAll(/^\\(un)?restrict .*$/gm, '')
+  } finally {
+    await postgres.close()
   }
 }
 
@@ -115,9 +138,8 @@ try {
   await stopRelease()
   backUpAndRestore()
 
-  // Retention runs at startup.
   const { url, sandbox, key } = await startRelease()
-  await waitForRetention({ url, key })
+  await resumeRetention({ url, key })
   const fetchText = async (path: string) => (await fetch(url + path)).text()
   const openApi = JSON.parse(await fetchText('/openapi.json')) as { paths: Record<string, object> }
   await placeLegalHolds({ url, key })
@@ -125,6 +147,7 @@ try {
   const metrics = parseMetrics(await fetchText('/metrics'))
   const evidence = await fetch(`${url}/v1/audit/evidence?roomId=show`, { headers: { Authorization: `Bearer ${key}` } })
   writeFileSync(join(workingDirectory, 'evidence.zip'), await evidence.bytes())
+  writeFileSync(join(workingDirectory, 'warehouse.sql'), await dumpWarehouse(url))
   await stopRelease()
   await addCopyWithBacklog()
 
@@ -138,6 +161,9 @@ try {
   for (const [name, content] of Object.entries(files)) {
     writeFileSync(join(workingDirectory, name), content)
   }
+  const namesFile = join(import.meta.dirname, 'exported-names.json')
+  const exportedNames = new Set([...(JSON.parse(readFileSync(namesFile, 'utf8')) as string[]), ...listExportedNames(checkout)])
+  writeFileSync(namesFile, `${JSON.stringify([...exportedNames].toSorted(), null, 2)}\n`)
   execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', workingDirectory, '.'])
 } finally {
   program?.kill()

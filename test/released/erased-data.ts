@@ -48,7 +48,7 @@ const buildBroadcastLines = (roomId: string, owner: string, daysAgo: number): st
   ]
 }
 
-/** Erases an account, and imports a room that retention empties at the next startup. */
+/** Erases an account, and imports a room that retention empties in its next run. */
 export const eraseAccountAndAddExpiredRoom = async (release: ReleaseApi): Promise<void> => {
   const lines = [
     ...buildBroadcastLines(`live_${erasedAccount}`, erasedAccount, 3),
@@ -63,16 +63,19 @@ export const eraseAccountAndAddExpiredRoom = async (release: ReleaseApi): Promis
   )
 }
 
-export const waitForRetention = async (release: ReleaseApi): Promise<void> => {
+/** Ends the pause that follows a restore, and waits until retention has emptied a room. */
+export const resumeRetention = async (release: ReleaseApi): Promise<void> => {
+  await call(release, '/v1/retention/resume', { reason: 'No hold was lost' })
   await eventually(
     () => call<{ retention: { rooms: number } }>(release, '/v1/status'),
     ({ retention }) => retention.rooms > 0,
   )
 }
 
-/** Places one legal hold that stays active, and one that is released. */
+/** Places two legal holds that stay active, and one that is released. */
 export const placeLegalHolds = async (release: ReleaseApi): Promise<void> => {
   await call(release, '/v1/legal-holds', { roomId: onAirRoomId, reason: 'Dispute 4' })
+  await call(release, '/v1/legal-holds', { account: 'carla', scope: 'broadcasts', reason: 'Dispute 6' })
   const { holdId } = await call<{ holdId: string }>(release, '/v1/legal-holds', { account: 'ben', reason: 'Dispute 5' })
   await call(release, `/v1/legal-holds/${holdId}/release`, { reason: 'Withdrawn' })
 }

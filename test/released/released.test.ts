@@ -27,7 +27,8 @@ import {
 } from './compare.js'
 import type { Command, Metric, Schema } from './compare.js'
 import { backlogRoomId, erasedAccount, expiredRoomId } from './erased-data.js'
-import { describeModuleExports, type ModuleExports } from './module-exports.js'
+import exportedNames from './exported-names.json' with { type: 'json' }
+import { describeModuleExports, listExportedNames, type ModuleExports } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
 import { buildReleaseSettings } from './release-settings.js'
 
@@ -50,6 +51,8 @@ const corrections = [
   /\/owners.*\.(since|until|from) was "[^"]+" and is null$/,
   /\/owners.*\.link was "continuous" and is "gap"$/,
   /\/owners.*\.continuous was true and is false$/,
+  // The trail of an ended room counted the gaps after its end.
+  /^\/v1\/rooms\/live_erased%3A1\/owners\.answer\.coverageGaps is gone$/,
   // Anomalies are now sorted newest first, so the first item differs.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
   // A problem's title and explanation are written for people and may be reworded. Programs rely on its type and status.
@@ -130,6 +133,7 @@ describe.each(releases)('the public interface of release $release', ({ release, 
   })
 
   it('still has all of its CLI commands and options', () => {
+    expect(offered.commands).toHaveProperty('serve')
     expect(findCommandBreaks(offered.commands, currentCommands)).toEqual([])
   })
 
@@ -144,6 +148,10 @@ it.each(releases.filter(({ offered }) => offered.moduleExports))(
     expect(describeModuleExports(client, liveEngine)).toMatchObject(offered.moduleExports!)
   },
 )
+
+it('the published modules still export every type and value that a release exported', () => {
+  expect(findMissing(exportedNames, listExportedNames('.'))).toEqual([])
+})
 
 describe('the backward compatibility check', () => {
   const { offered, read } = releases.at(-1)!
@@ -204,10 +212,12 @@ it('an export from release 965de60 passes verification with the verifier at the 
   expect(execFileSync(process.execPath, verifierArgs, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
-it('an evidence file from release d0227a0 passes verification', () => {
-  const { home } = releases.find(({ release }) => release === 'd0227a0')!
-  expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', join(home, 'evidence.zip')], { encoding: 'utf8' })).toMatch(/^Verified/)
-})
+it.each(releases.filter(({ home }) => existsSync(join(home, 'evidence.zip'))))(
+  'an evidence file from release $release passes verification',
+  ({ home }) => {
+    expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', join(home, 'evidence.zip')], { encoding: 'utf8' })).toMatch(/^Verified/)
+  },
+)
 
 it.each(releases.filter(({ home }) => existsSync(join(home, 'backlog'))))(
   'the service drains the inbox and enforces the legal holds of release $release',
@@ -271,13 +281,16 @@ describe.each(releases)('the service, on a data directory from release $release'
       value?.['status'] === 'live'
         ? JSON.parse(JSON.stringify(value).replaceAll(/"(seconds|secondsAtLeast|onAirSeconds)":[\d.]+/g, '"$1":0'))
         : value
-    // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
+    // Ignore ports, opaque cursors, the version, the wording of notes and remaining steps, and one renamed anomaly kind.
     const normalize = (value: unknown): unknown =>
       JSON.parse(
         JSON.stringify(value, maskLiveDurations)
           .replaceAll(/http:\/\/127\.0\.0\.1:\d+/g, '')
           .replaceAll(/"(nextCursor|cursor|position|delivered)":"[^"]*"/g, '"$1":"…"')
           .replaceAll(/"(notes|remaining)":\[[^\]]*\]/g, '"$1":[]')
+          .replaceAll(/"version":"\d+\.\d+\.\d+"/g, '"version":"…"')
+          // The time since the fixture was made is one more gap.
+          .replaceAll(/"coverageGaps":\{[^}]*\}/g, (gaps) => gaps.replaceAll(/\d+/g, '0'))
           .replaceAll('"new-operator"', '"operator-new-to-room"'),
       )
     // The release sorted anomalies by room and time.
@@ -348,6 +361,16 @@ describe.each(releases)('the service, on a data directory from release $release'
     const decodeHash = (hash: string): Buffer => Buffer.from(hash, 'base64')
     const claim = { from: Number(size), to, fromRoot: decodeHash(oldRoot!), toRoot: decodeHash(toRoot), proof: proof.map(decodeHash) }
     expect(verifyConsistencyProof(claim)).toBe(true)
+  })
+
+  it('accepts an If-Match that is built from the revision, as released clients build it', async () => {
+    const path = '/v1/rooms/never-used'
+    await sendRequest({ method: 'POST', path: '/v1/rooms', body: { roomId: 'never-used', seatTemplate: 'Karaoke', owner: 'anna' } })
+    const { revision } = (await sendRequest({ method: 'POST', path: `${path}/reconcile` })).answer
+    const rename = (tag: string) => sendRequest({ method: 'PATCH', path, headers: { 'If-Match': tag }, body: { roomName: 'Renamed' } })
+
+    expect((await rename(`"${revision + 1}"`)).status).toBe(412)
+    expect((await rename(`"${revision}"`)).status).toBe(202)
   })
 
   it('accepts every sandbox control request that the old release accepted', async () => {

@@ -29,7 +29,7 @@ const skippedRoutes =
   /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(evidence|export|report|public-key$)))/
 /** Routes whose response values change over time. */
 const volatileRoutes =
-  /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
+  /^\/(health|v1\/(consumers\/.*\/events|status|coverage$|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
 
 /**
  * Exercises a release through its API and its sandbox only. The scenario includes commands with idempotency keys and on behalf of
@@ -179,6 +179,7 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
       await recordResponse(`/v1/rooms/show${suffix}?${query}`)
     }
   }
+  await recordResponse(`/v1/coverage?to=${time}`)
   await recordResponse('/v1/rooms/show/history?include=operations&order=desc')
   for (const by of ['owner', 'day', 'room']) {
     await recordResponse(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
