@@ -19,6 +19,30 @@ tests:
               summary: a is not responding. The vendor may not retry the callbacks that it misses
               runbook: docs/how-to/go-to-production.md
 
+  - name: alerts once while callbacks are not arriving, and while an instance is silent
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_callback_outage{job="room-ledger", instance="a"}', values: '0 0 1 1 0x6' }
+      - { series: 'room_ledger_callback_outage{job="room-ledger", instance="b"}', values: '0 0 1 1 0x6' }
+      - { series: 'room_ledger_silent_instances{job="room-ledger", instance="a"}', values: '0 1x9' }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RoomLedgerCallbacksNotArriving
+        exp_alerts:
+          - exp_labels: { severity: critical, job: room-ledger }
+            exp_annotations:
+              summary: Callbacks are not arriving. Run room-ledger doctor --callback
+              runbook: docs/how-to/find-a-missing-callback.md
+      - { eval_time: 4m, alertname: RoomLedgerCallbacksNotArriving }
+      - { eval_time: 4m, alertname: RoomLedgerInstanceSilent }
+      - eval_time: 7m
+        alertname: RoomLedgerInstanceSilent
+        exp_alerts:
+          - exp_labels: { severity: warning, job: room-ledger }
+            exp_annotations:
+              summary: An instance may hold callbacks that the ledger lacks. See silentInstances in GET /v1/status
+              runbook: docs/reference/coverage.md
+
   - name: alerts when a nightly backup is missed
     interval: 1m
     input_series:

@@ -73,6 +73,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is rejecting callbacks. See GET /v1/callbacks for the reasons'
           runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerCallbacksNotArriving
+        expr: max by (job) (room_ledger_callback_outage) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: Callbacks are not arriving. Run room-ledger doctor --callback
+          runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerInstanceSilent
+        expr: max by (job) (room_ledger_silent_instances) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: An instance may hold callbacks that the ledger lacks. See silentInstances in GET /v1/status
+          runbook: docs/reference/coverage.md
       - alert: RoomLedgerCallbacksLost
         expr: max by (job) (room_ledger_unreported_changes) > 0
         for: 2m

@@ -6,6 +6,7 @@ import { ensure, type Violation } from './model/invariants.js'
 import type { Model } from './model/model.js'
 import { untilFinished } from './reading.js'
 import { clock } from './simulation/clock.js'
+import { declareGap, outageInFront } from './steps/arrival.js'
 import { erase, placeHold, releaseHold, toggleWebhook } from './steps/decisions.js'
 import { backUp, bootWithWrongClock, crash, outage, passDays, restart, restore } from './steps/operations.js'
 import { consume, consumerPath, exportRoom } from './steps/readers.js'
@@ -45,6 +46,8 @@ export interface LifetimeOptions {
   readonly seed: number
   /** A lifetime on EventStoreDB has two instances. */
   readonly engine?: Engine
+  /** Adds a proxy, the probe, and outages in front of the service. Each outage takes several simulated minutes. */
+  readonly hasProxy?: boolean
   /** How many shorter lifetimes to try after a failure. The callbacks below run for those too. Default: 0. */
   readonly maxShrinks?: number
   readonly afterStep?: (view: LifetimeView) => unknown
@@ -129,7 +132,7 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const parameters = { seed, numRuns: 1, unbiased: true }
   const anyProfile = fc.record({ groups: fc.subarray(stepGroups, { minLength: 3, maxLength: 8 }), scope: fc.constantFrom('rooms', 'all') })
   const [{ groups, scope }] = fc.sample(anyProfile, parameters)
-  const steps: Record<string, Step> = Object.assign({ broadcast }, ...groups)
+  const steps: Record<string, Step> = Object.assign({ broadcast }, ...groups, options.hasProxy && { outageInFront, declareGap })
   const weightedCommands = Object.entries(steps)
     .filter(([, step]) => engine === 'sqlite' || !step.isSqliteOnly)
     .map(([name, step]) => ({ weight: step.weight, arbitrary: toCommands(name, step, options) }))
@@ -139,6 +142,9 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     if ('passDays' in steps) {
       system.enableRetention(scope)
       trace.push(`RETENTION_SCOPE=${scope}`)
+    }
+    if (options.hasProxy) {
+      await system.enableProbe()
     }
     await system.start()
     await untilFinished(async () => {

@@ -8,6 +8,7 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
  */
 const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-3,16' }
+const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
@@ -15,5 +16,9 @@ const timeoutMs = (maxShrinks + 1) * 300_000
 describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
   it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, hasProxy: true })).resolves.toBeUndefined()
   })
 })

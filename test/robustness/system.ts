@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { signCallback } from '#live-engine/wire'
 import { KeyedMutex } from '#async'
 import { buildSignedQuery } from '../support/signed-query.js'
+import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.js'
+import { closedAddress } from '../support/unreachable.js'
 import { buildTestSettings, token, writeKey } from '../support/test-settings.js'
 import { openTestStore, realServerUrl, type TestStore } from '../support/test-store.js'
 import { describeCallback, isGift, type Callback } from './model/callback.js'
@@ -53,6 +55,8 @@ export class System {
   directory = ''
   apiKey = ''
   store: TestStore | undefined
+  /** Serves the public URL, if the lifetime has one. */
+  proxy: TcpProxy | undefined
   readonly #cleanup = new AsyncDisposableStack()
 
   constructor(
@@ -106,6 +110,14 @@ export class System {
     Object.assign(this.settings, { RETENTION_DAYS: String(retentionDays), RETENTION_SCOPE: scope })
     this.model.retentionScope = scope
     this.model.applyRetention()
+  }
+
+  /** Puts a proxy in front of the instances, and lets them probe it. Call it before `start`. */
+  async enableProbe(): Promise<void> {
+    const findTarget = (): string => this.instances.find(({ url }) => url)?.url ?? `http://${closedAddress}`
+    this.proxy = this.#cleanup.adopt(await startTcpProxy(findTarget), (proxy) => proxy.close())
+    this.vendor.config.Url = `${this.proxy.url}/callbacks/live`
+    Object.assign(this.settings, { PUBLIC_URL: this.proxy.url, LIVE_CALLBACK_PROBE: 'true' })
   }
 
   /** The room `own` is named after Ann, so erasing her renames it. */

@@ -3,16 +3,19 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import { createCertificate } from '../double/certificate.js'
+import { createCertificate, type Certificate } from '../double/certificate.js'
 import { createProxyClient, type TlsProxy } from './proxy-client.js'
 import { startExternalProgram } from './documented-programs.js'
 import { findFreePort } from './free-port.js'
 
 /** Starts nginx with the shipped configuration until the test ends. Only the addresses and the certificate are replaced. */
-export const startNginx = async (servicePort: number): Promise<TlsProxy> => {
+export const startNginx = async (
+  servicePort: number,
+  options: { readonly port?: number; readonly certificate?: Certificate } = {},
+): Promise<TlsProxy & { stop(): Promise<unknown> }> => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-nginx-'))
-  const certificate = await createCertificate()
-  const address = `127.0.0.1:${await findFreePort()}`
+  const certificate = options.certificate ?? (await createCertificate())
+  const address = `127.0.0.1:${options.port ?? (await findFreePort())}`
   const site = (await readFile('deploy/nginx.conf', 'utf8'))
     .replace('listen 443', `listen ${address}`)
     .replaceAll('127.0.0.1:3000', `127.0.0.1:${servicePort}`)
@@ -33,6 +36,7 @@ export const startNginx = async (servicePort: number): Promise<TlsProxy> => {
   })
   await expect.poll(() => nginx.output(), { timeout: 60_000 }).toMatch(/start worker process \d+/)
   return {
+    stop: () => nginx.kill(),
     log: () => nginx.output() + readFileSync(join(directory, 'access.log'), 'utf8'),
     send: createProxyClient(`https://${address}`, certificate.cert),
   }

@@ -11,8 +11,8 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { startHttpProxy } from '../../../test/support/http-proxy.js'
 import { buildTestSettings } from '../../../test/support/test-settings.js'
 
-const startServer = async () => {
-  const { cert, key, remove } = await createCertificate()
+const startServer = async (expiresAt?: Date) => {
+  const { cert, key, remove } = await createCertificate(expiresAt)
   remove()
   const requests: string[] = []
   const server = createServer({ cert, key }, (request, response) => response.end(String(requests.push(request.url))))
@@ -46,4 +46,23 @@ it('does not report a trusted authority', async () => {
   setDefaultCACertificates([cert])
 
   expect(await findUnknownAuthority(`https://127.0.0.1:${port}`, undefined)).toBeUndefined()
+})
+
+it.each([
+  [-1, /^fix +certificate +PUBLIC_URL: .* expired at /m],
+  [2, /^note +certificate +PUBLIC_URL: .* expires at /m],
+  [60, /^ok +certificate +PUBLIC_URL: /m],
+])('reports a public certificate that has %i days left', async (days, finding) => {
+  const { port, cert, requests } = await startServer(new Date(Date.now() + days * 86_400_000))
+  const directory = mkdtempSync(join(tmpdir(), 'room-ledger-doctor-'))
+  const authorities = getCACertificates()
+  onTestFinished(() => {
+    rmSync(directory, { recursive: true })
+    setDefaultCACertificates(authorities)
+  })
+  setDefaultCACertificates([cert])
+  const env = { ...buildTestSettings(directory), LIVE_TIMEOUT_MS: '100', PUBLIC_URL: `https://127.0.0.1:${port}` }
+
+  expect((await callProgram(['doctor'], env, directory)).stdout).toMatch(finding)
+  expect(requests).toEqual([])
 })

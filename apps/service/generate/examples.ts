@@ -1,6 +1,7 @@
 import type { JsonSchema } from './response-schemas.js'
 
 const time = '2026-03-26T17:29:16.000Z'
+const earlierTime = '2026-03-26T17:00:00.000Z'
 const sha256 = '8d1f2f1f0a3c5bb0…'
 const hash = 'PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ='
 const origin = 'room-ledger.local/1400000001'
@@ -26,6 +27,11 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'CloudEvent.type': ['room-ledger.OwnerChanged'],
   'Consumer.from': ['start'],
   'ConsumerBody.from': ['start'],
+  'DeclareCoverageGapBody.from': [earlierTime],
+  'DeclareCoverageGapBody.reason': ['The vendor reported a callback incident'],
+  'DeclareCoverageGapBody.to': [time],
+  'DeclaredGap.from': [earlierTime],
+  'DeclaredGap.to': [time],
   'DriftReport.decision': [null],
   'DriftReport.hold': [null],
   'Operation.parameters': [{ newOwner: 'bob' }],

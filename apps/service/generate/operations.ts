@@ -207,6 +207,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   placeLegalHold: { responses: { 200: [], 201: [] }, schemaNames: { 201: 'LegalHold' }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,
   getErasure: notFound,
+  declareInstanceGone: { problems: ['not-found', 'instance-reporting'] },
   decideDrift: { problems: ['drift-not-held'] },
   listVendorRooms: { problems: vendorReadProblems },
   reconcileRoom: {

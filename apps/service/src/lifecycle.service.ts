@@ -8,6 +8,7 @@ import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
+import { ArrivalService } from './callbacks/arrival.service.js'
 import { CallbackGateway } from './callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
 import { DeliveriesService } from './deliveries/deliveries.service.js'
@@ -60,6 +61,7 @@ export class LifecycleService {
     private readonly erasureSync: ErasureSync,
     private readonly deliveries: DeliveriesService,
     private readonly coverage: Coverage,
+    private readonly arrival: ArrivalService,
     private readonly gateway: CallbackGateway,
     private readonly projectionWatchdog: ProjectionWatchdog,
     private readonly readModelMonitor: ReadModelMonitor,
@@ -97,6 +99,7 @@ export class LifecycleService {
 
       // 6. Start the background jobs.
       this.gateway.receivedLog.start()
+      this.arrival.start()
       this.gateway.startForwarding()
       this.receiver.presence.start()
       this.reconciler.start()
@@ -161,6 +164,6 @@ export class LifecycleService {
     const webhooksStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stopWebhooks()).catch(() => undefined)
     this.feed.stop()
     setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
-    await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), webhooksStopped])
+    await Promise.all([this.arrival.stop(), this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), webhooksStopped])
   }
 }

@@ -32,11 +32,11 @@ const simulate = (store: EventStore = createMemoryStore()) => {
   const now = () => epoch + (clock.seconds + clock.error) * 1000
   const running = new Set<Coverage>()
 
-  const start = async (name = 'a') => {
+  const start = async (name = 'a', hasBuiltInSandbox = false) => {
     const dataDir = join(directory, name)
     mkdirSync(dataDir, { recursive: true })
     const inbox = { backlog: { waiting: 0, oldestReceivedAt: null as string | null } }
-    const tracker = new RunTracker({ dataDir, inbox, now, steadyNow: () => clock.seconds * 1000, logger })
+    const tracker = new RunTracker({ dataDir, inbox, now, steadyNow: () => clock.seconds * 1000, hasBuiltInSandbox, logger })
     const coverage = new Coverage({ store, tracker, now, logger })
     await tracker.open()
     await coverage.start()
@@ -108,6 +108,15 @@ describe('the gaps', () => {
       expect(isDown.findIndex((_, second) => isInGap(second) && !isUnsure.slice(second, second + 60).includes(true))).toBe(-1)
     })
     await fc.assert(property, { seed: 18, numRuns: 40 })
+  })
+
+  it.each(['stop', 'crash'])('leave out a %s together with the built-in sandbox', async (end) => {
+    const { start, pass } = simulate()
+    const first = await start('a', true)
+    await pass(100)
+    await first[end]()
+    await pass(1_800)
+    expect(await (await start('a', true)).listGaps()).toEqual([])
   })
 
   it('include the time for which the process was paused', async () => {

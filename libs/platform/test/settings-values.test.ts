@@ -154,6 +154,8 @@ describe('the production checklist', () => {
     ['metrics-closed', 'done', { METRICS_SCOPE: 'metrics:read' }],
     ['checkpoint-sink', 'open', { AUDIT_CHECKPOINT_SINK: 'data/checkpoints' }],
     ['checkpoint-sink', 'done', { AUDIT_CHECKPOINT_SINK: 'https://sink.test' }],
+    ['callback-probe', 'open', { PUBLIC_URL: 'https://ledger.test' }],
+    ['callback-probe', 'done', { PUBLIC_URL: 'https://ledger.test', LIVE_CALLBACK_PROBE: 'true' }],
     ['callback-senders', 'open', { LIVE_CALLBACK_ALLOWED_IPS: '0.0.0.0/0' }],
   ])('reports the item %s as %s when the settings are %j', (id, expected, variables) => {
     const item = buildProductionChecklist(loadSettings({ ...env, ...variables })).find((candidate) => candidate.id === id)

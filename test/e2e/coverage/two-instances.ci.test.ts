@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { expectInboxToDrain } from '../../support/store-outage.js'
@@ -56,4 +58,28 @@ it('names an instance that is cut off, in an erasure and as a gap, until it has 
   await first.api('get', '/v1/rooms/garden').expect(200)
   expect((await first.api('get', '/v1/erasures')).text).toContain('did not confirm')
   expect(await erase('annabelle')).not.toContain('did not confirm')
+})
+
+it('reports a silent instance until an administrator declares it gone, and counts it again when it returns', async () => {
+  const { instance: id } = JSON.parse(await readFile(join(second.directory, 'instance.json'), 'utf8'))
+  const declareGone = (query = '') => first.api('delete', `/v1/instances/${id}?reason=Replaced${query}`)
+  const listSilent = async () => (await first.api('get', '/v1/status').expect(200)).body.silentInstances
+  await declareGone().expect(409)
+  await first.api('delete', '/v1/instances/unknown?reason=Replaced').expect(404)
+  await first.api('delete', `/v1/instances/${id}`).expect(400)
+  proxy.setBlocked(true)
+  proxy.resetConnections()
+
+  await declareGone('&goneAt=2020-01-01T00:00:00Z').expect(400)
+  await declareGone('&goneAt=2999-01-01T00:00:00Z').expect(400)
+  const [{ lastReportAt, ...silent }] = await listSilent()
+  expect(silent).toMatchObject({ id })
+  await declareGone(`&goneAt=${lastReportAt}`).expect(204)
+
+  const to = new Date(Date.parse(lastReportAt) + 70_000).toISOString()
+  expect([await listGaps(), await listSilent()]).toEqual([[{ from: lastReportAt, to, cause: 'instance-silent' }], []])
+  expect((await first.api('get', '/v1/audit/access-log')).text).toContain('Replaced')
+  proxy.setBlocked(false)
+  await expect.poll(listGaps, { timeout: 60_000 }).toEqual([])
+  await declareGone().expect(409)
 })

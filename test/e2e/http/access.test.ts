@@ -26,7 +26,11 @@ const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: R
   ['rooms:read or audit:read', /GET|HEAD/i, /^\/v1\/coverage$/],
   ['admin or audit:hold', /POST/i, /^\/v1\/legal-holds\b/],
   ['admin or audit:hold or audit:read', /./, /^\/v1\/legal-holds$/],
-  ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|retention|status|vendor)\b|\/reconcile$/],
+  [
+    'admin',
+    /./,
+    /^\/v1\/(callbacks|coverage|drift|erasures|forwards|instances|keys|quarantine|projections|retention|status|vendor)\b|\/reconcile$/,
+  ],
   ['rooms:command', /POST|PUT|PATCH|DELETE/, /^\/v1\/rooms\b/],
   ['admin', /POST/i, /^\/v1\/audit\/restores$/],
   ['audit:read', /./, /^\/v1\/audit\b/],

@@ -5,20 +5,55 @@ import type { Model } from './model.js'
 interface Gap {
   readonly from: string
   readonly to: string | null
+  readonly cause: string
+}
+
+type Period = { readonly from: number; readonly to: number }
+
+export interface ArrivalHistory {
+  /** The outages in front of the service. */
+  readonly outages: Period[]
+  readonly declaredGaps: Period[]
+  /** The callbacks that were lost outside any outage. Reconciliation may take two or more for one. */
+  isolatedLosses: number
 }
 
 /** A gap may be this much longer than the real one. */
 const maxExcessMs = 60_000
+const maxOutageExcessMs = 180_000
 
 const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to))
 
-export const checkCoverage = (gaps: readonly Gap[], { callbacks, cutoff }: Model, firstFaultAt: number): void => {
+const contains = (gap: Gap, { from, to }: Period): boolean => Date.parse(gap.from) <= from && to <= getEnd(gap)
+
+const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, isolatedLosses }: ArrivalHistory): void => {
+  const detected = gaps.filter(({ cause }) => cause === 'not-arriving')
+  const declared = gaps.filter(({ cause }) => cause === 'declared')
+  for (const [periods, candidates] of [
+    [outages, detected],
+    [declaredGaps, declared],
+  ] as const) {
+    for (const period of periods) {
+      const isReported = candidates.some((gap) => contains(gap, period))
+      ensure('gapsAreReported', isReported, `The period from ${new Date(period.from).toISOString()} is in none of ${JSON.stringify(gaps)}`)
+    }
+  }
+  for (const gap of isolatedLosses < 2 ? detected : []) {
+    const outage = outages.find((period) => contains(gap, period))
+    const isTight = outage && getEnd(gap) - Date.parse(gap.from) <= outage.to - outage.from + maxOutageExcessMs
+    ensure('gapsAreReported', isTight, `No outage explains all of ${JSON.stringify(gap)}`)
+  }
+}
+
+export const checkCoverage = (gaps: readonly Gap[], { callbacks, cutoff, arrival }: Model, firstFaultAt: number): void => {
   const isInGap = (time: number): boolean => gaps.some((gap) => Date.parse(gap.from) <= time && time <= getEnd(gap))
   const missed = callbacks.filter(({ status, sentAt, time }) => status === 'absent' && sentAt.length > 0 && time >= cutoff)
   for (const callback of missed) {
     ensure('gapsAreReported', callback.sentAt.some(isInGap), `${describeCallback(callback)} is in none of ${JSON.stringify(gaps)}`)
   }
-  for (const gap of gaps) {
+  checkArrival(gaps, arrival)
+  // A gap that reconciliation found stays open until the next callback.
+  for (const gap of gaps.filter(({ cause }) => cause !== 'not-arriving')) {
     ensure('gapsAreReported', getEnd(gap) >= firstFaultAt - maxExcessMs, `No fault explains ${JSON.stringify(gap)}`)
     ensure('finishes', gap.to !== null, `All faults have ended, but not ${JSON.stringify(gap)}`)
   }

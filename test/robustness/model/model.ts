@@ -9,6 +9,7 @@ import {
   type Life,
   type LoggedEvent,
 } from './callback.js'
+import type { ArrivalHistory } from './coverage.js'
 import { ensure } from './invariants.js'
 
 export const dayMs = 86_400_000
@@ -41,6 +42,7 @@ export type Snapshot = ReturnType<Model['takeSnapshot']>
  * predict one state. It allows every outcome that is still possible, and narrows them each time it sees the log.
  */
 export class Model {
+  readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], isolatedLosses: 0 }
   readonly holds: Hold[] = []
   readonly erasures = new Set<Erasure>()
 

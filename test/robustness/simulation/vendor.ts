@@ -2,7 +2,8 @@ import { EventEmitter, once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { adminAccount } from '../../support/test-settings.js'
+import { supportedCallbackCommands } from '../../../apps/sandbox/src/callback-sender.js'
+import { adminAccount, token } from '../../support/test-settings.js'
 import type { Callback, Life } from '../model/callback.js'
 import { clock } from './clock.js'
 
@@ -47,6 +48,13 @@ const takeUniqueTime = (): number => {
 export class Vendor extends EventEmitter<{ read: [roomId: string, response: string]; write: [roomId: string, callback?: Callback] }> {
   readonly openRooms = new Map<string, Room>()
   readonly callbacks: Callback[] = []
+  /** The service reads this configuration, but only the steps decide which callbacks arrive. */
+  config = {
+    Url: 'https://ledger.test/callbacks/live',
+    CallbackCommandList: [...supportedCallbackCommands, giftCommand],
+    IsTokenEnable: true,
+    Token: token,
+  }
   readonly #server = createServer((request, response) => void this.#handle(request, response).catch(() => response.destroy()))
 
   get url(): string {
@@ -130,6 +138,9 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
         return room ? this.#read(room, { RoomInfo: toRoomInfo(room) }) : roomNotFound
       case 'get_seat_list':
         return room ? this.#read(room, { SeatList: toSeatList(room) }) : roomNotFound
+      case 'get_callback':
+      case 'get_callback_token':
+        return { Response: this.config }
       default:
         return { Response: { RoomList: [], Next: '' } }
     }

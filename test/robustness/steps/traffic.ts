@@ -10,7 +10,7 @@ const changes = ['handOver', 'handOver', 'seat', 'rename'] as const
 type Change = (typeof changes)[number] | 'destroy' | 'reopen'
 
 /** Changes a room at the vendor, and opens the room first if necessary. */
-const changeRoom = ({ vendor }: System, roomId: string, change: Change, account: string): (Callback | undefined)[] => {
+export const changeRoom = ({ vendor }: System, roomId: string, change: Change, account: string): (Callback | undefined)[] => {
   const open = (): Callback => vendor.create(roomId, /^live_(.*)/.exec(roomId)?.[1] ?? account)
   const room = vendor.openRooms.get(roomId)
   if (!room) {
@@ -30,6 +30,7 @@ const changeRoom = ({ vendor }: System, roomId: string, change: Change, account:
 const report = async (system: System, instance: Instance, callbacks: readonly (Callback | undefined)[], isLost = false): Promise<void> => {
   for (const callback of callbacks.filter((item) => item !== undefined)) {
     if (isLost) {
+      system.model.arrival.isolatedLosses += 1
       system.log(`  ${describeCallback(callback)}: lost`)
     } else {
       await system.deliver(callback, instance)

@@ -1,59 +1,32 @@
-import { addCallbackQuery, buildCallbackUrl, testCallbackCommand } from '#live-engine'
+import { postTestCallback } from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from '../doctor/finding.js'
 import { getErrorCode } from '../run-command.js'
-import { sendJsonRequest } from '../service-client.js'
 
-const timeoutMs = 5_000
 const helpPage = 'docs/how-to/find-a-missing-callback.md'
 
 /**
- * The body that the service returns for a test callback, on success or on error. A body of any other shape means that another program,
- * such as a proxy, responded.
- */
-interface TestResponseBody {
-  readonly ReceivedFrom?: string
-  readonly type?: string
-  readonly detail?: string
-}
-
-/**
- * Sends a test callback and reports whether it arrived. It uses the same URL and signing method as the vendor. The service does not store
- * test callbacks.
+ * Sends a test callback and reports whether it arrived.
  * @param publicUrl the service's URL, without a trailing slash
  */
 export const sendTestCallback = async (publicUrl: string, live: Settings['live']): Promise<DoctorFinding> => {
-  const { sdkAppId, callbackTokens, callbackPathSecret } = live
-  const signing = { token: callbackTokens[0], requestTime: Math.floor(Date.now() / 1000) }
   const failure = (message: string): DoctorFinding =>
     createErrorFinding('test', `the test callback to ${publicUrl} failed: ${message}. See ${helpPage}`)
   try {
-    const url = addCallbackQuery(buildCallbackUrl(publicUrl, callbackPathSecret), {
-      sdkAppId,
-      command: testCallbackCommand,
-      ...signing,
-    })
-    const body = JSON.stringify({ CallbackCommand: testCallbackCommand })
-    const response = await sendJsonRequest(url, undefined, {
-      method: 'POST',
-      body,
-      redirect: 'manual',
-      signal: AbortSignal.timeout(timeoutMs),
-    })
-    const { ReceivedFrom: clientIp, type = '', detail = '' } = (await response.json().catch(() => ({}))) as TestResponseBody
-    if (response.ok && clientIp !== undefined) {
-      return createOkFinding('test', `the test callback to ${publicUrl} arrived; the service saw the client IP ${clientIp}`)
+    const response = await postTestCallback(publicUrl, live)
+    if (response.outcome === 'arrived') {
+      return createOkFinding('test', `the test callback to ${publicUrl} arrived; the service saw the client IP ${response.clientIp}`)
     }
-    if (/from this address/.test(detail)) {
+    if (response.outcome === 'not-allowed') {
       return createNoteFinding(
         'test',
         `${publicUrl} is reachable, but rejects callbacks from this machine. LIVE_CALLBACK_ALLOWED_IPS must list the vendor's IP addresses: check GET /v1/callbacks for rejected callbacks`,
       )
     }
-    if (type.startsWith('/problems/')) {
-      return failure(`the service rejected it (HTTP ${response.status}): ${detail.replace(/\.$/, '')}`)
+    if (response.outcome !== 'other-server') {
+      return failure(`the service rejected it (HTTP ${response.status}): ${response.detail.replace(/\.$/, '')}`)
     }
-    const redirectUrl = response.headers.get('location')
+    const { redirectUrl } = response
     if (redirectUrl !== null) {
       // A gateway repeats the requested URL, which has the path secret and a valid signature.
       const target = redirectUrl.replace(/([?#]|(\/|%2F)callbacks(\/|%2F)live).*$/is, '')

@@ -1,25 +1,31 @@
+import { findConfigFaults, isOtherUrl } from '#ledger/coverage'
 import { callbackPath, createLiveEngine, findCallbackConfigProblems, findMissingCommands, type CallbackConfig } from '#live-engine'
 import { getLocalUrl, type Settings } from '#platform/settings'
 import { sendTestCallback } from '../connect/test-callback.js'
+import { checkArrival, tryReadArrivalReport } from './check-arrival.js'
 import { checkBeforeHooks } from './check-before-hooks.js'
 import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 /**
- * Checks that the vendor is configured to send callbacks to this ledger, and optionally sends a test callback.
+ * Checks that the vendor is configured to send callbacks to this ledger and that they arrive, and optionally sends a test callback.
  * @param testTarget the service URL to test (without a trailing slash), true to test the configured URL, or undefined to skip the test
  */
-export async function* checkConnection(
-  { live, publicUrl, host, port }: Settings,
-  testTarget?: string | true,
-): AsyncGenerator<DoctorFinding> {
+export async function* checkConnection(settings: Settings, testTarget?: string | true): AsyncGenerator<DoctorFinding> {
+  const { live, publicUrl, host, port } = settings
   const vendor = createLiveEngine(live)
   const result = await vendor.getCallbackConfig().finally(vendor.close)
   const config = result.outcome === 'ok' ? result.config : undefined
-  if (config) {
+  const faults = config && findConfigFaults(config, { ...live, publicUrl })
+  const report = await tryReadArrivalReport(settings)
+  if (config?.url && report && !report.outage && faults?.some(({ id, problem }) => isOtherUrl(problem) && report.hasProof(id))) {
+    const mirror = redactCallbackUrl(config.url)
+    yield createNoteFinding('connection', `the vendor sends callbacks to ${mirror}, and they have reached this ledger, as through a mirror`)
+  } else if (config) {
     yield* checkCallbackConfig(config, live, publicUrl, testTarget !== undefined)
   } else {
     yield createSkippedFinding('connection', 'not checked: cannot read the callback configuration from the vendor')
   }
+  yield* report ? checkArrival(report, faults?.length === 0) : []
   if (testTarget === undefined) {
     return
   }

@@ -81,6 +81,7 @@ const buildVariables = (answers: Environment, { compose }: InitOptions): Environ
     LEDGER_ORIGIN: process.env['LEDGER_ORIGIN'] || `${new URL(answers['PUBLIC_URL']!).host}/${answers['LIVE_SDK_APP_ID']}`,
     LIVE_CALLBACK_TOKEN: createSecret(),
     LIVE_CALLBACK_PATH_SECRET: createSecret(),
+    LIVE_CALLBACK_PROBE: 'true',
     LIVE_RECORD_ON_AIR: 'true',
     API_KEYS_FILE: keysFile,
     REQUIRE_REASON: 'true',

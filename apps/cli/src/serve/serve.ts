@@ -17,7 +17,7 @@ interface ServeOptions {
 }
 interface ServiceProgram {
   loadAndVerifySettings: SettingsValidator
-  run(env: Environment, options: ServeOptions): Promise<{ url: string }>
+  run(env: Environment, options: ServeOptions & { readonly hasBuiltInSandbox: boolean }): Promise<{ url: string }>
 }
 
 /** Runs `room-ledger serve`. If startup fails, it prints one message to standard error and sets the exit code. */
@@ -64,7 +64,7 @@ const start = async (options: ServeOptions, onServiceStart: () => void): Promise
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, loadAndVerifySettings)
   onServiceStart()
-  const [{ url }] = await Promise.all([run(sandbox?.env ?? env, options), sandbox?.ready])
+  const [{ url }] = await Promise.all([run(sandbox?.env ?? env, { ...options, hasBuiltInSandbox: sandbox !== undefined }), sandbox?.ready])
   if (!sandbox) {
     return
   }

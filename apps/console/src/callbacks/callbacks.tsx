@@ -16,14 +16,16 @@ type Report = Schemas['CallbackReport']
 export const CallbacksPage = () => {
   const texts = useUiStrings()
   const report = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 2_000 })
-  const { unreportedChanges: missing, recent = [] } = report.data ?? {}
+  const { recent = [] } = report.data ?? {}
   return (
     <Page title={texts.layout.callbacks} description={texts.callbacks.description}>
       <InboxNotice />
       <QueryResult query={report} showsIncomplete>
         {(data) => (
           <>
-            {missing?.callbacksMissing && <MissingCallbacksNotice key={missing.lastFoundAt} changes={missing} />}
+            {(data.outage !== null || data.unreportedChanges.lastHour > 0) && (
+              <MissingCallbacksNotice key={data.unreportedChanges.lastFoundAt} report={data} />
+            )}
             {recent.length > 0 ? (
               <CallbackActivity report={data} fetchedAt={report.dataUpdatedAt} />
             ) : (
@@ -47,17 +49,22 @@ export const CallbacksPage = () => {
   )
 }
 
-/** Warns that rooms changed without the vendor sending a callback, and links to the affected rooms. */
-const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt, isOutage } }: { readonly changes: Report['unreportedChanges'] }) => {
+const maxIsolatedLosses = 10
+
+/** Explains an outage or an isolated loss, and links to the rooms that changed without a callback. */
+const MissingCallbacksNotice = ({ report: { outage, unreportedChanges } }: { readonly report: Report }) => {
+  const { lastHour, lastFoundAt } = unreportedChanges
   const { callbacks, health, layout } = useUiStrings()
   const { data } = api.useQuery('get', '/v1/callbacks/missing', {}, { staleTime: Infinity })
   return (
     <Notice
       role="alert"
-      tone={isOutage ? 'bad' : 'warn'}
-      title={isOutage ? layout.healthStates.callbacksMissing : callbacks.isolatedLoss(lastHour)}
+      tone={outage ? 'bad' : 'warn'}
+      title={outage || lastHour > maxIsolatedLosses ? layout.healthStates.callbacksMissing : callbacks.isolatedLoss(lastHour)}
     >
-      {health.unreported(lastHour)} {isOutage ? callbacks.missingDetail : callbacks.isolatedLossDetail} <Time at={lastFoundAt} />
+      {lastHour > 0 && health.unreported(lastHour)}{' '}
+      {outage ? `${callbacks.outages[outage.problem]} ${callbacks.outageSince}` : callbacks.isolatedLossDetail}{' '}
+      <Time at={outage?.since ?? lastFoundAt} />
       <span className="line row">
         {[...new Set(data?.items.map(({ roomId }) => roomId))].map((roomId) => (
           <RoomLink key={roomId} roomId={roomId} />

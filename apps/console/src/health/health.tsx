@@ -73,7 +73,8 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
       .filter(({ ok, isUrgent }) => !ok && isUrgent)
       .map(({ id }) => ({ text: texts.urgentStep(production.checks[id] ?? id), to: '/health/production' as const })),
     drift === 'held' && { text: texts.drift },
-    callbacks.unreportedChanges.isOutage && { text: texts.callbacks, to: '/callbacks' },
+    callbacks.outage !== null && { text: texts.callbacks, to: '/callbacks' },
+    ...status.silentInstances.map(({ id, host, since }) => ({ text: texts.silentInstance(id, host, formatShortTime(since)) })),
     ...deliveries.notTaken.map(({ name, since: at }) => ({
       text: texts.webhook(name, at && formatShortTime(at)),
       to: '/webhooks' as const,

@@ -27,7 +27,7 @@ const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; reado
   if (data.drift === 'held') {
     return { state: 'held' }
   }
-  if (data.callbacks === 'callbacks-missing' && data.details['callbacks']?.['isOutage'] === true) {
+  if (data.details['callbacks']?.['isOutage'] === true) {
     return { state: 'callbacksMissing' }
   }
   return { state: data.details['deliveries']?.['reachable'] === false ? 'webhooksFailing' : 'ready' }

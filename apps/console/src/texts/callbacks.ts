@@ -9,17 +9,28 @@ export const callbacksPageTexts = {
       'Callbacks appear here as they arrive. Enter this callback URL in the vendor’s settings:',
       '回调到达后会显示在这里。请在服务商处配置此回调 URL：',
     ],
-    missingDetail: [
-      'Check the callback URL, callback types, and token in the vendor’s settings. Last detected:',
-      '请检查服务商处的回调 URL、已开启的回调和令牌。最近一次发现：',
-    ],
+    outages: {
+      off: ['Callbacks are turned off at the vendor.', '服务商处没有开启回调。'],
+      'other-address': ['The vendor sends callbacks to another URL.', '服务商把回调发往了另一个 URL。'],
+      'other-path-secret': ['The vendor’s callback URL has another path secret.', '服务商处的回调 URL 使用了另一个路径密钥。'],
+      'commands-missing': ['Some callback types are turned off at the vendor.', '服务商处有部分回调没有开启。'],
+      unsigned: ['The vendor does not sign its callbacks.', '服务商没有为回调签名。'],
+      'other-token': ['The vendor signs callbacks with another token.', '服务商使用了另一个令牌为回调签名。'],
+      unreachable: [
+        'Test callbacks do not reach the service. Check the proxy, its certificate, and DNS.',
+        '测试回调无法到达服务。请检查代理、证书和 DNS。',
+      ],
+      rejecting: ['The service is rejecting correctly signed callbacks.', '服务正在拒收签名正确的回调。'],
+      'callbacks-missing': ['Check the proxy, your firewalls, and the vendor’s status.', '请检查代理、防火墙和服务商的运行状态。'],
+    },
+    outageSince: ['Callbacks may have been missed since:', '可能漏收回调的起始时间：'],
     isolatedLoss: (count: number) => [
       `${pluralize(count, 'callback', 'callbacks')} missing in the last hour`,
       `最近一小时缺少 ${formatNumber(count)} 个回调`,
     ],
     isolatedLossDetail: [
-      'Other callbacks are arriving, and the ledger has recorded what the checks found. Last detected:',
-      '其他回调正常到达，核对时发现的变化也已记录。最近一次发现：',
+      'No outage is detected now, and the ledger has recorded what the checks found. Last detected:',
+      '目前没有发现中断，核对时发现的变化也已记录。最近一次发现：',
     ],
     inboxBacklog: (count: number) => [
       `${pluralize(count, 'callback is', 'callbacks are')} waiting in the inbox`,

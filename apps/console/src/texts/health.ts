@@ -20,6 +20,10 @@ export const healthTexts = {
       drift: ['the vendor cannot find some rooms, and you need to review them', '有房间消失，需要您决定'],
       urgentStep: (title: string) => [`this needs attention: ${title}`, `有一项需要处理：${title}`],
       callbacks: ['callbacks are missing', '缺少回调'],
+      silentInstance: (id: string, host: string, since: string) => [
+        `instance ${id} on ${host} is silent, and may hold callbacks received since ${since}`,
+        `${host} 上的实例 ${id} 已失联，其中可能留有 ${since} 以来收到的回调`,
+      ],
       webhook: (name: string, since: string | null) => [
         since ? `webhook ${name} has been failing since ${since}` : `webhook ${name} is failing`,
         `Webhook ${name} ${since ? `自 ${since} 起` : ''}投递失败`,
@@ -139,6 +143,7 @@ export const healthTexts = {
       'callbacks-signed': ['Require signed callbacks', '要求回调带有签名'],
       'callback-path-secret': ['Add a secret to the callback URL', '在回调 URL 中加入密钥'],
       'callback-senders': ['Restrict callbacks by IP address', '按 IP 地址限制回调'],
+      'callback-probe': ['Test the callback URL during quiet periods', '在没有回调时自动测试回调地址'],
       'public-url-https': ['Serve over HTTPS', '启用 HTTPS'],
       'trusted-proxies': ['Configure trusted proxies', '配置可信代理'],
       'metrics-closed': ['Restrict access to metrics', '限制对指标的访问'],
@@ -164,6 +169,7 @@ export const healthTexts = {
       'callbacks-signed': [undefined, '没有设置 LIVE_CALLBACK_TOKEN：回调没有签名，任何知道地址的人都能发送虚假的事实。'],
       'callback-path-secret': [undefined, '没有设置 LIVE_CALLBACK_PATH_SECRET：泄露的签名在一分钟内仍可使用。'],
       'callback-senders': [undefined, '没有设置 LIVE_CALLBACK_ALLOWED_IPS：任何地址发来的回调都会被接受，而不仅是服务商的。'],
+      'callback-probe': [undefined, '没有开启 LIVE_CALLBACK_PROBE：代理停止或证书过期时，可能看起来只是暂时没有回调。'],
       'public-url-https': [undefined, 'PUBLIC_URL 不是 https:// 地址：发给服务的内容，包括密钥，可能在途中被读取。'],
       'trusted-proxies': [undefined, '没有设置 TRUSTED_PROXIES：在 TLS 所需的代理之后，所有客户端会被当作同一个。'],
       'metrics-closed': [undefined, '没有设置 METRICS_SCOPE：任何能访问服务的人都能读取指标。'],

@@ -5,6 +5,7 @@ import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Reconciler } from '#ledger'
 import { runChecklist } from '#ledger/checklist'
+import { Coverage } from '#ledger/coverage'
 import type { LiveEngineClient } from '#live-engine'
 import { type HealthCheck, type Settings } from '#platform'
 import type { EventStore } from '#store'
@@ -52,6 +53,7 @@ export class StatusService {
     private readonly deliveryStatus: DeliveryStatusService,
     private readonly callbackMonitor: CallbackMonitor,
     private readonly missingCallbacks: MissingCallbacksService,
+    private readonly coverage: Coverage,
   ) {}
 
   async load() {
@@ -65,6 +67,7 @@ export class StatusService {
       this.deliveryStatus.webhookSummary(),
       this.deliveryStatus.forwardSummary(),
     ])
+    const { outage, unreportedChanges } = await this.missingCallbacks.summarize()
     return {
       version,
       nodeVersion: process.version,
@@ -95,7 +98,9 @@ export class StatusService {
       forwards,
       /** The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
       retention: await this.retention.status(),
-      callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
+      callbacks: { lastReceived: this.callbackMonitor.lastReceived, outage, unreportedChanges },
+      /** The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */
+      silentInstances: this.coverage.silentInstances,
       /** The production-readiness checks and their results. */
       checklist: await runChecklist(this.settings, this.store),
     }

@@ -42,7 +42,7 @@ import { ProveInclusionHandler } from './queries/prove-inclusion.handler.js'
 import { RecordedEventsController } from './recorded-events.controller.js'
 import { RestoresController } from './restores.controller.js'
 import { RewriteWatcher } from './rewrite-watcher.service.js'
-import { CHECKPOINT_SIGNER } from './tokens.js'
+import { ACCESS_LOG, CHECKPOINT_SIGNER } from './tokens.js'
 import { VerifierController } from './verifier.controller.js'
 
 /** Provides the compliance features: signed checkpoints, proofs, exports, owner reports, anomalies, and the access log. */
@@ -97,6 +97,6 @@ import { VerifierController } from './verifier.controller.js'
     ProveConsistencyHandler,
     ProveInclusionHandler,
   ],
-  exports: [CHECKPOINT_SIGNER, AccessRecorder, AuditHealthCheck],
+  exports: [ACCESS_LOG, CHECKPOINT_SIGNER, AccessRecorder, AuditHealthCheck],
 })
 export class AuditModule {}

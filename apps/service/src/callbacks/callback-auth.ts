@@ -117,6 +117,7 @@ export class CallbackAuth {
   private readonly authenticate: onRequestHookHandler = (request, reply, done) => {
     try {
       const sender = this.verifySender(request)
+      this.monitor.recordVerified(request)
       request.verifiedCallback = { sender, slot: this.acquireSlot(sender, request, reply) }
     } catch (error) {
       if (!(error instanceof Problem)) {

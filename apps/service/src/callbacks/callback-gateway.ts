@@ -32,6 +32,7 @@ export class CallbackGateway {
     settings: Settings,
     readonly inbox: Inbox,
     rootLogger: Logger,
+    { hasBuiltInSandbox = false } = {},
   ) {
     const { live, proxy, dataDir } = settings
     const { now } = this.clock
@@ -54,7 +55,7 @@ export class CallbackGateway {
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))
-    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), logger })
+    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), hasBuiltInSandbox, logger })
     this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox, this.runTracker)
     this.auth = new CallbackAuth(settings, rootLogger, this.monitor)
     registerInboxGauges(inbox, settings)

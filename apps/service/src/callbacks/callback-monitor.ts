@@ -1,15 +1,16 @@
 import type { FastifyRequest } from 'fastify'
 import type { RunTracker } from '#ledger/coverage'
 import type { Inbox } from '#ledger/inbox'
-import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
+import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands, testCallbackCommand, verifyCallbackSignature } from '#live-engine'
 import { registerCounter, registerHistogram, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
 import type { Clock } from '../infrastructure/clock.js'
 import type { ReceivedCallbackLog } from './received-callback-log.js'
+import { probeUserAgent } from './send-probe.js'
 
 /**
  * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, and these four:
  * - `inbox`: the callback went to the inbox, and is recorded later.
- * - `test`: the CLI sent the callback.
+ * - `test`: the CLI or the probe sent the callback.
  * - `refused`: the callback was not authenticated, was too large, or was not JSON.
  * - `failed`: the in-flight limit was reached, or neither the store nor the inbox took the callback.
  */
@@ -46,9 +47,19 @@ interface CallbackResult {
 const maxRejections = 100
 const maxCommandLength = 100
 
+/** @param name In lowercase. */
+const readParameter = ({ query }: FastifyRequest, name: string): string => {
+  const parameters = query as Readonly<Record<string, unknown>>
+  const key = Object.keys(parameters).find((candidate) => candidate.toLowerCase() === name)
+  return key === undefined ? '' : String(parameters[key])
+}
+
+const readSignedAt = (request: FastifyRequest): number => Number(readParameter(request, 'requesttime')) * 1000
+
 /** Tracks the callbacks that this instance has received since it started, so that an operator can see whether callbacks arrive. */
 export class CallbackMonitor {
   private readonly startedAt = new Date().toISOString()
+  private readonly requiredCommands: ReadonlySet<string>
   private readonly neverReceived: Set<string>
   private readonly rejections: RejectedCallback[] = []
   private readonly logRejection: (reason: string, sender: string) => void
@@ -65,7 +76,8 @@ export class CallbackMonitor {
     // Prometheus sees a counter's first increment only if it has scraped the zero before.
     callbacksTotal.inc({ result: 'refused' }, 0)
     callbacksTotal.inc({ result: 'failed' }, 0)
-    this.neverReceived = new Set(listRequiredCommands(settings.live))
+    this.requiredCommands = new Set(listRequiredCommands(settings.live))
+    this.neverReceived = new Set(this.requiredCommands)
     this.logRejection = createThrottledReporter((reason, sender, count) =>
       logger.warn({ context: 'callbacks', reason, sender, count }, `Callback rejected: ${reason}`),
     )
@@ -73,6 +85,13 @@ export class CallbackMonitor {
 
   get lastReceived(): ReceivedCallback | null {
     return this.last
+  }
+
+  /** Notes the signature of an authenticated request, so that a replay of it cannot cause a coverage gap. */
+  recordVerified(request: FastifyRequest): void {
+    if (this.settings.live.callbackTokens.length > 0) {
+      this.runTracker.recordSignature(readSignedAt(request))
+    }
   }
 
   recordReceived({ kind: result, occurredAt, position }: CallbackResult, command: string | undefined, sender: string): void {
@@ -88,20 +107,30 @@ export class CallbackMonitor {
       callbackLag.observe(delayMs / 1000)
     }
     this.arrivals.add({ at, command: command?.slice(0, maxCommandLength) ?? null, sender, result, delayMs }, position)
-    if (command !== undefined) {
-      this.neverReceived.delete(toCanonicalCommand(command))
-    }
+    const canonicalCommand = toCanonicalCommand(command ?? '')
+    this.neverReceived.delete(canonicalCommand)
+    this.runTracker.arrival.noteCallback(this.requiredCommands.has(canonicalCommand) ? canonicalCommand : undefined, Date.parse(at))
   }
 
   /** Records a rejected callback. The error message is safe to log and show to administrators, because it never contains a secret. */
-  recordRejected({ status, message: reason }: Problem, { ip: sender, query }: FastifyRequest): void {
+  recordRejected({ status, message: reason }: Problem, request: FastifyRequest): void {
+    const { ip: sender, headers } = request
+    const command = readParameter(request, 'callbackcommand').slice(0, maxCommandLength) || undefined
+    const isTest = command === testCallbackCommand
+    const isSigned = this.hasValidSignature(request)
+    if (isSigned) {
+      this.runTracker.recordSignature(readSignedAt(request), { isRefused: !isTest })
+    }
+    // The probe usually comes from an IP address that is not in LIVE_CALLBACK_ALLOWED_IPS.
+    if (isTest && headers['user-agent'] === probeUserAgent && (isSigned || this.settings.live.callbackTokens.length === 0)) {
+      callbacksTotal.inc({ result: 'test' })
+      return
+    }
     callbacksTotal.inc({ result: status < 500 ? 'refused' : 'failed' })
     // Only a verified sender can get a 5xx response, so nobody else can cause a coverage gap.
     if (status >= 500) {
       this.runTracker.recordRejection()
     }
-    const [, commandParameter] = Object.entries(query as object).find(([name]) => name.toLowerCase() === 'callbackcommand') ?? []
-    const command = String(commandParameter ?? '').slice(0, maxCommandLength) || undefined
     this.rejections.push({ at: new Date().toISOString(), status, reason, command, sender })
     if (this.rejections.length > maxRejections) {
       this.rejections.shift()
@@ -123,5 +152,14 @@ export class CallbackMonitor {
       inbox: this.inbox.backlog,
       ...this.arrivals.report(),
     }
+  }
+
+  /** Checks the signature regardless of its age. */
+  private hasValidSignature(request: FastifyRequest): boolean {
+    const { sdkAppId, callbackTokens } = this.settings.live
+    const signature = { sign: readParameter(request, 'sign'), requestTime: readParameter(request, 'requesttime') }
+    return (
+      readParameter(request, 'sdkappid') === String(sdkAppId) && verifyCallbackSignature(signature, callbackTokens, 0, Infinity) === 'ok'
+    )
   }
 }

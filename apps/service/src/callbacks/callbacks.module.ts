@@ -1,9 +1,11 @@
 import { Module } from '@nestjs/common'
+import { ArrivalService } from './arrival.service.js'
 import { CallbackAdminController } from './callback-admin.controller.js'
 import { CallbacksHealthCheck } from './callbacks.health.js'
 import { callbackProviders } from './callbacks.providers.js'
 import { ImportCallbacksHandler } from './commands/import-callbacks.handler.js'
 import { ReplayCallbackHandler } from './commands/replay-callback.handler.js'
+import { LossDetector } from './loss-detector.js'
 import { MissingCallbacksService } from './missing-callbacks.service.js'
 import { QuarantineController } from './quarantine.controller.js'
 import { ListQuarantineHandler } from './queries/list-quarantine.handler.js'
@@ -20,9 +22,11 @@ import { VendorCallbackController } from './vendor-callback.controller.js'
     ImportCallbacksHandler,
     ReplayCallbackHandler,
     ListQuarantineHandler,
+    LossDetector,
+    ArrivalService,
     MissingCallbacksService,
     CallbacksHealthCheck,
   ],
-  exports: [CALLBACK_RECEIVER, IMPORT_TRACKER, MissingCallbacksService, CallbacksHealthCheck],
+  exports: [CALLBACK_RECEIVER, IMPORT_TRACKER, ArrivalService, MissingCallbacksService, CallbacksHealthCheck],
 })
 export class CallbacksModule {}

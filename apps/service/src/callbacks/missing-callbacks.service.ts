@@ -1,10 +1,11 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
 import type { RoomIndex } from '#index'
+import type { ArrivalVerdict, CurrentOutage } from '#ledger/coverage'
 import { registerGauge } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
+import { ArrivalService } from './arrival.service.js'
 import { CallbackMonitor } from './callback-monitor.js'
-import { ReceivedCallbackLog } from './received-callback-log.js'
-import { isCallbackOutage } from './callback-outage.js'
+import { lossWindowMs } from './callback-outage.js'
 
 /** Room changes that were discovered by polling the vendor instead of being reported by a callback. */
 export interface UnreportedChanges {
@@ -14,22 +15,27 @@ export interface UnreportedChanges {
   readonly callbacksMissing: boolean
   /** True while the store is not open. The other fields then say nothing. */
   readonly isUnknown?: boolean
-  /** True if callbacks have stopped or a large share is lost. False for an isolated loss while other callbacks arrive. */
+  /** True while callbacks are not arriving, for any reason. False for an isolated loss. */
   readonly isOutage: boolean
 }
 
-const hourMs = 3_600_000
+interface MissingCallbacksSummary {
+  readonly state: ArrivalVerdict['state']
+  readonly outage: CurrentOutage | null
+  readonly unreportedChanges: UnreportedChanges
+}
+
 const maxListed = 100
 
-const oneHourAgo = (): string => new Date(Date.now() - hourMs).toISOString()
+const oneHourAgo = (): string => new Date(Date.now() - lossWindowMs).toISOString()
 
-/** Detects lost callbacks by counting the changes that were discovered only through reconciliation. The counts cover all instances. */
+/** Reports the current outage, and counts the changes that only reconciliation discovered. The counts cover all instances. */
 @Injectable()
 export class MissingCallbacksService implements OnModuleInit {
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly monitor: CallbackMonitor,
-    private readonly arrivals: ReceivedCallbackLog,
+    private readonly arrival: ArrivalService,
   ) {}
 
   onModuleInit(): void {
@@ -45,14 +51,18 @@ export class MissingCallbacksService implements OnModuleInit {
     )
   }
 
-  summarize(): UnreportedChanges {
+  async summarize(): Promise<MissingCallbacksSummary> {
+    const { state, outage = null } = await this.arrival.readVerdict()
     const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.summarizeUnreported(oneHourAgo())
     const callbackTimes = [callbackAt ?? '', this.monitor.lastReceived?.at ?? '']
     const isSilentSinceLastChange = lastFoundAt !== null && callbackTimes.every((time) => time < lastFoundAt)
-    const counts = this.arrivals.report().minutes.flatMap(({ results }) => Object.values(results))
-    const received = counts.reduce((sum, count) => sum + count, 0)
-    const isOutage = isCallbackOutage({ lost: lastHour, received, isSilent: isSilentSinceLastChange })
-    return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange, isOutage }
+    const callbacksMissing = lastHour > 0 || isSilentSinceLastChange
+    const hasNoOtherProblem = state === 'connected' || state === 'unknown'
+    return {
+      state: callbacksMissing && hasNoOtherProblem ? 'callbacks-missing' : state,
+      outage,
+      unreportedChanges: { lastHour, lastFoundAt, callbacksMissing, isOutage: outage !== null },
+    }
   }
 
   /** Returns the room changes found in the last hour for which no callback arrived, newest first. */

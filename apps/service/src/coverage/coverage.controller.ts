@@ -15,7 +15,8 @@ export class CoverageController {
   @Get()
   @ApiOperation({
     summary: 'List the periods in which callbacks may have been missed, oldest first',
-    description: 'Coverage says when the ledger could receive callbacks. It says nothing about the vendor or the network in between.',
+    description:
+      'Coverage says when the ledger could not receive callbacks, or had evidence that they were not arriving. It cannot see every loss.',
   })
   async listCoverageGaps(@Query() options: ListCoverageGapsDto): Promise<CoveragePage> {
     return unwrapOrThrow(await this.queryBus.execute(new ListCoverageGapsQuery(options)))

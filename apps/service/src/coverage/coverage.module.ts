@@ -1,20 +1,35 @@
 import { Global, Module, type Provider } from '@nestjs/common'
 import { Coverage, RunTracker } from '#ledger/coverage'
-import { LOGGER, type Logger } from '#platform'
+import { LOGGER, registerGauge, type Logger } from '#platform'
 import type { EventStore } from '#store'
+import { AuditModule } from '../audit/audit.module.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
+import { DeclareGapHandler } from './commands/declare-gap.handler.js'
 import { CoverageController } from './coverage.controller.js'
+import { DeclarationsController } from './declarations.controller.js'
 import { ListCoverageGapsHandler } from './queries/list-coverage-gaps.handler.js'
 
 const coverageProvider: Provider = {
   provide: Coverage,
   inject: [EVENT_STORE, RunTracker, Clock, LOGGER],
-  useFactory: (store: EventStore, tracker: RunTracker, clock: Clock, logger: Logger) =>
-    new Coverage({ store, tracker, now: () => Date.parse(clock.now()), logger: logger.child({ context: 'coverage' }) }),
+  useFactory: (store: EventStore, tracker: RunTracker, clock: Clock, logger: Logger) => {
+    const coverage = new Coverage({ store, tracker, now: () => Date.parse(clock.now()), logger: logger.child({ context: 'coverage' }) })
+    registerGauge(
+      'room_ledger_silent_instances',
+      'Other instances that may hold callbacks which the ledger lacks',
+      () => coverage.silentInstances.length,
+    )
+    return coverage
+  },
 }
 
-/** Reports when the ledger could not receive callbacks. */
+/** Reports when the ledger may have missed callbacks. */
 @Global()
-@Module({ controllers: [CoverageController], providers: [coverageProvider, ListCoverageGapsHandler], exports: [Coverage] })
+@Module({
+  imports: [AuditModule],
+  controllers: [CoverageController, DeclarationsController],
+  providers: [coverageProvider, ListCoverageGapsHandler, DeclareGapHandler],
+  exports: [Coverage],
+})
 export class CoverageModule {}

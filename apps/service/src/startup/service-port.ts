@@ -33,12 +33,12 @@ const waitForPoll = async (): Promise<void> => {
 
 /** @param initialState Explains to clients why the application is not available. */
 export const createServicePort = async (
-  options: Omit<StandbyOptions, 'gateway' | 'closingNotice'>,
+  options: Omit<StandbyOptions, 'gateway' | 'closingNotice'> & { readonly hasBuiltInSandbox?: boolean },
   inbox: Inbox,
   initialState: string,
 ): Promise<ServicePort> => {
   const { settings, logger } = options
-  const gateway = new CallbackGateway(settings, inbox, logger)
+  const gateway = new CallbackGateway(settings, inbox, logger, options)
   registerDiskGauges(settings)
   registerBackupGauge(settings)
   const connections = createConnectionManager()

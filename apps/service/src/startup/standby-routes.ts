@@ -93,6 +93,7 @@ export const registerStandbyRoutes = async (
   fastify.get('/metrics', async (_request, reply) => reply.type(metricsRegistry.contentType).send(await metricsRegistry.metrics()))
   fastify.get('/v1/callbacks', { config: { access: ['admin'] } }, async ({ protocol, host }) => ({
     ...(await gateway.monitor.report(`${protocol}://${host}`)),
+    outage: null,
     unreportedChanges: unknownChanges,
   }))
 }

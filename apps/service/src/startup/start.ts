@@ -22,6 +22,8 @@ export interface RunningService {
 export interface StartOptions {
   /** Accepts and forwards callbacks without opening the store. */
   readonly inboxOnly?: boolean
+  /** True if the vendor is a sandbox that starts and stops with this process, so that a stop cannot miss a callback. */
+  readonly hasBuiltInSandbox?: boolean
   /** Called when the port opens ahead of the store, with a function that closes it without losing a callback. */
   readonly onAcceptingCallbacks?: (close: () => Promise<void>) => void
   /** How long a read without `minPosition` waits for this instance's writes to be indexed before it reports `indexLag`. Default: 500. */
@@ -52,7 +54,7 @@ export const startWithSettings = async (settings: Settings, options: StartOption
   await using cleanup = new AsyncDisposableStack()
   cleanup.use(apiKeys && watchApiKeys(apiKeys, logger))
 
-  const context = { settings, logger, apiKeys }
+  const context = { settings, logger, apiKeys, hasBuiltInSandbox: options.hasBuiltInSandbox }
   const url = await (options.inboxOnly ? startInboxOnly(context, cleanup) : startLedger(context, cleanup, options))
   // Log the warnings last, so that they do not distract from a startup error.
   cleanup.use(new DiskMonitor(settings, logger)).start()
@@ -66,7 +68,7 @@ export const startWithSettings = async (settings: Settings, options: StartOption
   return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => running.disposeAsync() }
 }
 
-interface StartContext {
+interface StartContext extends Pick<StartOptions, 'hasBuiltInSandbox'> {
   readonly settings: Settings
   readonly logger: Logger
   readonly apiKeys: ApiKeys | undefined

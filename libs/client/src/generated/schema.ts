@@ -290,7 +290,7 @@ export interface paths {
     }
     /**
      * Check whether callbacks are arriving
-     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
+     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
      */
     get: operations['getCallbackReport']
     put?: never
@@ -464,126 +464,22 @@ export interface paths {
     }
     /**
      * List the periods in which callbacks may have been missed, oldest first
-     * @description Coverage says when the ledger could receive callbacks. It says nothing about the vendor or the network in between.
+     * @description Coverage says when the ledger could not receive callbacks, or had evidence that they were not arriving. It cannot see every loss.
      */
     get: operations['listCoverageGaps']
     put?: never
-    post?: never
+    /**
+     * Declare a past period in which callbacks may have been missed
+     * @description Use it for an outage that the ledger could not detect, such as one at the vendor. A declared gap cannot be removed.
+     */
+    post: operations['declareCoverageGap']
     delete?: never
     options?: never
     head?: never
     patch?: never
     trace?: never
   }
-  '/v1/events': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List events as CloudEvents, in recorded order
-     * @description Continue from `cursor` even if `events` is empty, because the cursor may have advanced past filtered-out events.
-     */
-    get: operations['listEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/events/stream': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Stream events as they are recorded
-     * @description The `Last-Event-ID` header and the `lastEventId` parameter take precedence over `after`.
-     */
-    get: operations['streamEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List this credential's consumers and their lag, sorted by name
-     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.
-     */
-    get: operations['listConsumers']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Get a consumer with its position and lag
-     * @description `position` is the last acknowledged cursor, and `delivered` is the last cursor sent to the consumer. `lag` counts the events of its types after `position`, up to 10,000. If `lagIsAtLeast` is set, there may be more. `oldestWaiting` is when the first of those events was recorded.
-     */
-    get: operations['getConsumer']
-    /**
-     * Register a consumer
-     * @description Returns 201 for a new consumer. If the consumer exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ.
-     */
-    put: operations['registerConsumer']
-    post?: never
-    /**
-     * Delete a consumer
-     * @description If you reuse the name, the new consumer does not inherit the position of the deleted one.
-     */
-    delete: operations['deleteConsumer']
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/events': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Read unacknowledged events as CloudEvents, in recorded order
-     * @description The same events are returned until you acknowledge the page's `cursor`. Acknowledge it even if `events` is empty.
-     */
-    get: operations['readConsumerEvents']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/ack': {
+  '/v1/instances/{id}': {
     parameters: {
       query?: never
       header?: never
@@ -592,401 +488,12 @@ export interface paths {
     }
     get?: never
     put?: never
-    /**
-     * Acknowledge events up to a cursor
-     * @description Repeating the request changes nothing. The position moves only forward, and never past the last delivered event.
-     */
-    post: operations['acknowledgeEvents']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/consumers/{name}/seek': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Change a consumer's position in the event feed
-     * @description Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.
-     */
-    post: operations['seekConsumer']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/asyncapi.yaml': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get the AsyncAPI 3.0 description of the feed */
-    get: operations['getFeedDescription']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/schemas': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List the event types and the URLs of their schemas */
-    get: operations['listSchemas']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/schemas/{type}/{version}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get the JSON Schema for the `data` field of an event type */
-    get: operations['getSchema']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/events/status': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Check whether recorded events have changed
-     * @description While the response stays the same, the ledger has only grown, so a copy of its events is still valid.
-     */
-    get: operations['getFeedStatus']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/erasures': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List erasures, newest first
-     * @description Each item says when and why an account was erased, and who requested it. It never names the erased account.
-     */
-    get: operations['listErasures']
-    put?: never
-    /**
-     * Erase an account
-     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
-     */
-    post: operations['eraseAccount']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/erasures/{erasureId}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get an erasure and its remaining steps */
-    get: operations['getErasure']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/legal-holds': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List legal holds, newest first */
-    get: operations['listLegalHolds']
-    put?: never
-    /**
-     * Place a legal hold on a room or an account
-     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
-     */
-    post: operations['placeLegalHold']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/legal-holds/{holdId}/release': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Release a legal hold
-     * @description The next retention run empties expired data that no other hold covers. Repeating the request changes nothing.
-     */
-    post: operations['releaseLegalHold']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List this credential's webhooks, sorted by name
-     * @description With the `admin` scope, all webhooks are listed.
-     */
-    get: operations['listWebhooks']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Get a webhook with its state, backlog, and recent attempts */
-    get: operations['getWebhook']
-    /**
-     * Create a webhook
-     * @description Returns 201 for a new webhook, with its `secret`, which is never returned again. If the webhook exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ. Events are sent as `application/cloudevents+json`, which `express.json()` does not parse by default.
-     */
-    put: operations['setWebhook']
     post?: never
     /**
-     * Delete a webhook
-     * @description If you reuse the name, the new webhook does not inherit the position of the deleted one.
+     * Declare that a silent instance is gone
+     * @description Ends the instance's coverage gap, and stops retention and erasures from waiting for it. The gap still covers its backlog and 70 s after its last report. An instance that returns counts again. `silentInstances` in `GET /v1/status` has the IDs.
      */
-    delete: operations['deleteWebhook']
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/attempts': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** List recent delivery attempts, newest first */
-    get: operations['listWebhookAttempts']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/pause': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Pause a webhook
-     * @description No event is lost. Deliveries continue when you resume the webhook.
-     */
-    post: operations['pauseWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/resume': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Resume a paused or failed webhook
-     * @description Pending events are retried immediately.
-     */
-    post: operations['resumeWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/seek': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Change a webhook's position in the event feed */
-    post: operations['seekWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/skip': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Skip an event that the receiver keeps rejecting
-     * @description All earlier events of the same room are skipped too.
-     */
-    post: operations['skipEvent']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/secret': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Rotate the signing secret
-     * @description Only this response contains the new secret. The old secret stays valid for 24 hours.
-     */
-    post: operations['renewWebhookSecret']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/test': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Send a `room-ledger.Test` event and return the result */
-    post: operations['testWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/forwards': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * List the backends that callbacks are forwarded to, with their backlog
-     * @description The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.
-     */
-    get: operations['listForwards']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/forwards/{name}/skip': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Skip a callback that a backend keeps rejecting
-     * @description All earlier callbacks of the same room are skipped too.
-     */
-    post: operations['skipCallback']
-    delete?: never
+    delete: operations['declareInstanceGone']
     options?: never
     head?: never
     patch?: never
@@ -1424,6 +931,523 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/erasures': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List erasures, newest first
+     * @description Each item says when and why an account was erased, and who requested it. It never names the erased account.
+     */
+    get: operations['listErasures']
+    put?: never
+    /**
+     * Erase an account
+     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account ID has also been removed from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
+     */
+    post: operations['eraseAccount']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures/{erasureId}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get an erasure and its remaining steps */
+    get: operations['getErasure']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/legal-holds': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List legal holds, newest first */
+    get: operations['listLegalHolds']
+    put?: never
+    /**
+     * Place a legal hold on a room or an account
+     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
+     */
+    post: operations['placeLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/legal-holds/{holdId}/release': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Release a legal hold
+     * @description The next retention run empties expired data that no other hold covers. Repeating the request changes nothing.
+     */
+    post: operations['releaseLegalHold']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/events': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List events as CloudEvents, in recorded order
+     * @description Continue from `cursor` even if `events` is empty, because the cursor may have advanced past filtered-out events.
+     */
+    get: operations['listEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/events/stream': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Stream events as they are recorded
+     * @description The `Last-Event-ID` header and the `lastEventId` parameter take precedence over `after`.
+     */
+    get: operations['streamEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List this credential's consumers and their lag, sorted by name
+     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.
+     */
+    get: operations['listConsumers']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Get a consumer with its position and lag
+     * @description `position` is the last acknowledged cursor, and `delivered` is the last cursor sent to the consumer. `lag` counts the events of its types after `position`, up to 10,000. If `lagIsAtLeast` is set, there may be more. `oldestWaiting` is when the first of those events was recorded.
+     */
+    get: operations['getConsumer']
+    /**
+     * Register a consumer
+     * @description Returns 201 for a new consumer. If the consumer exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ.
+     */
+    put: operations['registerConsumer']
+    post?: never
+    /**
+     * Delete a consumer
+     * @description If you reuse the name, the new consumer does not inherit the position of the deleted one.
+     */
+    delete: operations['deleteConsumer']
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/events': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Read unacknowledged events as CloudEvents, in recorded order
+     * @description The same events are returned until you acknowledge the page's `cursor`. Acknowledge it even if `events` is empty.
+     */
+    get: operations['readConsumerEvents']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/ack': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Acknowledge events up to a cursor
+     * @description Repeating the request changes nothing. The position moves only forward, and never past the last delivered event.
+     */
+    post: operations['acknowledgeEvents']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/consumers/{name}/seek': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Change a consumer's position in the event feed
+     * @description Events after the new position are delivered again. If you acknowledge an event that was delivered before the position changed, the response is 409.
+     */
+    post: operations['seekConsumer']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/asyncapi.yaml': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get the AsyncAPI 3.0 description of the feed */
+    get: operations['getFeedDescription']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/schemas': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List the event types and the URLs of their schemas */
+    get: operations['listSchemas']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/schemas/{type}/{version}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get the JSON Schema for the `data` field of an event type */
+    get: operations['getSchema']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List this credential's webhooks, sorted by name
+     * @description With the `admin` scope, all webhooks are listed.
+     */
+    get: operations['listWebhooks']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get a webhook with its state, backlog, and recent attempts */
+    get: operations['getWebhook']
+    /**
+     * Create a webhook
+     * @description Returns 201 for a new webhook, with its `secret`, which is never returned again. If the webhook exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ. Events are sent as `application/cloudevents+json`, which `express.json()` does not parse by default.
+     */
+    put: operations['setWebhook']
+    post?: never
+    /**
+     * Delete a webhook
+     * @description If you reuse the name, the new webhook does not inherit the position of the deleted one.
+     */
+    delete: operations['deleteWebhook']
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/attempts': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List recent delivery attempts, newest first */
+    get: operations['listWebhookAttempts']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/pause': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Pause a webhook
+     * @description No event is lost. Deliveries continue when you resume the webhook.
+     */
+    post: operations['pauseWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/resume': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Resume a paused or failed webhook
+     * @description Pending events are retried immediately.
+     */
+    post: operations['resumeWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/seek': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /** Change a webhook's position in the event feed */
+    post: operations['seekWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/skip': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Skip an event that the receiver keeps rejecting
+     * @description All earlier events of the same room are skipped too.
+     */
+    post: operations['skipEvent']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/secret': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Rotate the signing secret
+     * @description Only this response contains the new secret. The old secret stays valid for 24 hours.
+     */
+    post: operations['renewWebhookSecret']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/test': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /** Send a `room-ledger.Test` event and return the result */
+    post: operations['testWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/forwards': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List the backends that callbacks are forwarded to, with their backlog
+     * @description The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.
+     */
+    get: operations['listForwards']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/forwards/{name}/skip': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Skip a callback that a backend keeps rejecting
+     * @description All earlier callbacks of the same room are skipped too.
+     */
+    post: operations['skipCallback']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/events/status': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Check whether recorded events have changed
+     * @description While the response stays the same, the ledger has only grown, so a copy of its events is still valid.
+     */
+    get: operations['getFeedStatus']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/retention/resume': {
     parameters: {
       query?: never
@@ -1707,6 +1731,88 @@ export interface components {
        */
       lineNumbers?: number[]
     }
+    DeclareCoverageGapBody: {
+      /**
+       * Format: date-time
+       * @description The start of the outage, inclusive. Unix milliseconds are also accepted.
+       */
+      from: string
+      /**
+       * Format: date-time
+       * @description The end of the outage, exclusive. It must not be in the future. Unix milliseconds are also accepted.
+       */
+      to: string
+      /** @description What happened. It is stored in the access log. */
+      reason: string
+    }
+    RestoreBody: {
+      /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
+      reason: string
+    }
+    ReviewsBody: {
+      /** @description What the reviewer found. At most 500 characters. */
+      note: string
+      /** @description The anomalies to review. To identify an anomaly, use the last ID in its `eventIds` array. Up to 100. */
+      eventIds: string[]
+      /** @description The kinds of anomaly to review, if an event has more than one. Default: all of them. */
+      kinds?: (
+        | 'owner-change-unreported'
+        | 'owner-gap'
+        | 'late-callback'
+        | 'changed-after-destroy'
+        | 'confirmed-by-reconciliation'
+        | 'operator-new-to-room'
+        | 'accepted-but-not-done'
+        | 'implausible-time'
+        | 'events-missing'
+      )[]
+    }
+    ReviewBody: {
+      /** @description What the reviewer found. At most 500 characters. */
+      note: string
+      /**
+       * @description The kind of anomaly to review, if the event has more than one. Default: all of them.
+       * @enum {string}
+       */
+      kind?:
+        | 'owner-change-unreported'
+        | 'owner-gap'
+        | 'late-callback'
+        | 'changed-after-destroy'
+        | 'confirmed-by-reconciliation'
+        | 'operator-new-to-room'
+        | 'accepted-but-not-done'
+        | 'implausible-time'
+        | 'events-missing'
+    }
+    ErasureBody: {
+      /** @description The vendor account to erase. At most 1024 bytes. */
+      account: string
+      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
+      reason: string
+      /**
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
+       * @enum {string}
+       */
+      mentions?: 'replace' | 'keep'
+    }
+    PlaceLegalHoldBody: {
+      /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
+      roomId?: string
+      /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
+      account?: string
+      /**
+       * @description For an account: `rooms` (the default) covers every room in which an event names it, and `broadcasts` only those broadcasts
+       * @enum {string}
+       */
+      scope?: 'rooms' | 'broadcasts'
+      /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
+      reason: string
+    }
+    ReleaseLegalHoldBody: {
+      /** @description The reason for the release. At most 2000 bytes. */
+      reason: string
+    }
     ConsumerBody: {
       /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
       from: string | number
@@ -1739,34 +1845,6 @@ export interface components {
     SeekBody: {
       /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
       to: string | number
-    }
-    ErasureBody: {
-      /** @description The vendor account to erase. At most 1024 bytes. */
-      account: string
-      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
-      reason: string
-      /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
-       * @enum {string}
-       */
-      mentions?: 'replace' | 'keep'
-    }
-    PlaceLegalHoldBody: {
-      /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
-      roomId?: string
-      /** @description The vendor account whose rooms and stored callbacks to preserve. At most 1024 bytes. */
-      account?: string
-      /**
-       * @description For an account: `rooms` (the default) covers every room in which an event names it, and `broadcasts` only those broadcasts
-       * @enum {string}
-       */
-      scope?: 'rooms' | 'broadcasts'
-      /** @description The reason for the hold, such as a case number. At most 2000 bytes. */
-      reason: string
-    }
-    ReleaseLegalHoldBody: {
-      /** @description The reason for the release. At most 2000 bytes. */
-      reason: string
     }
     SecretBody: {
       /** @description The new signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. */
@@ -1808,46 +1886,6 @@ export interface components {
     SkipBody: {
       /** @description The callback to skip, from the `next` field of `GET /v1/forwards`. Use `now` to skip all pending callbacks. */
       callback: string
-    }
-    RestoreBody: {
-      /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
-      reason: string
-    }
-    ReviewsBody: {
-      /** @description What the reviewer found. At most 500 characters. */
-      note: string
-      /** @description The anomalies to review. To identify an anomaly, use the last ID in its `eventIds` array. Up to 100. */
-      eventIds: string[]
-      /** @description The kinds of anomaly to review, if an event has more than one. Default: all of them. */
-      kinds?: (
-        | 'owner-change-unreported'
-        | 'owner-gap'
-        | 'late-callback'
-        | 'changed-after-destroy'
-        | 'confirmed-by-reconciliation'
-        | 'operator-new-to-room'
-        | 'accepted-but-not-done'
-        | 'implausible-time'
-        | 'events-missing'
-      )[]
-    }
-    ReviewBody: {
-      /** @description What the reviewer found. At most 500 characters. */
-      note: string
-      /**
-       * @description The kind of anomaly to review, if the event has more than one. Default: all of them.
-       * @enum {string}
-       */
-      kind?:
-        | 'owner-change-unreported'
-        | 'owner-gap'
-        | 'late-callback'
-        | 'changed-after-destroy'
-        | 'confirmed-by-reconciliation'
-        | 'operator-new-to-room'
-        | 'accepted-but-not-done'
-        | 'implausible-time'
-        | 'events-missing'
     }
     ResumeRetentionBody: {
       /** @description Why it is safe to continue, such as who has checked the legal holds. At most 2000 bytes. */
@@ -1907,6 +1945,28 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
     }
+    /** @description The reason why callbacks are not arriving now. */
+    CurrentOutage: {
+      /**
+       * @description `unreachable`: test callbacks to the public URL fail. `rejecting`: correctly signed callbacks are refused.
+       * @enum {string}
+       */
+      problem:
+        | 'off'
+        | 'other-address'
+        | 'other-path-secret'
+        | 'commands-missing'
+        | 'unsigned'
+        | 'other-token'
+        | 'unreachable'
+        | 'callbacks-missing'
+        | 'rejecting'
+      /**
+       * Format: date-time
+       * @description The start of the coverage gap.
+       */
+      since: string
+    }
     /** @description Room changes that were discovered by polling the vendor instead of being reported by a callback. */
     UnreportedChanges: {
       lastHour: number
@@ -1916,8 +1976,22 @@ export interface components {
       callbacksMissing: boolean
       /** @description True while the store is not open. The other fields then say nothing. */
       isUnknown?: boolean
-      /** @description True if callbacks have stopped or a large share is lost. False for an isolated loss while other callbacks arrive. */
+      /** @description True while callbacks are not arriving, for any reason. False for an isolated loss. */
       isOutage: boolean
+    }
+    /** @description A silent instance as the status reports it. */
+    SilentInstanceStatus: {
+      host: string
+      /** Format: date-time */
+      lastReportAt: string
+      id: string
+      /** @description The ID and the host name, for messages. */
+      name: string
+      /**
+       * Format: date-time
+       * @description Everything that the instance received before this time is recorded.
+       */
+      since: string
     }
     ChecklistItem: {
       /** @description A stable name, such as `callbacks-signed`. */
@@ -2025,8 +2099,11 @@ export interface components {
       retention: null | components['schemas']['RetentionStatus']
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
+        outage: null | components['schemas']['CurrentOutage']
         unreportedChanges: components['schemas']['UnreportedChanges']
       }
+      /** @description The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */
+      silentInstances: components['schemas']['SilentInstanceStatus'][]
       /** @description The production-readiness checks and their results. */
       checklist: components['schemas']['ChecklistItem'][]
     }
@@ -2062,6 +2139,8 @@ export interface components {
       /** @enum {string} */
       kind: 'oidc' | 'apiKey'
       id: string
+      /** @description For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
+      name?: string
       onBehalfOf?: string
     }
     /** @description An entry of the access log. Some values appear under two field names for backward compatibility. */
@@ -2090,6 +2169,8 @@ export interface components {
         /** @enum {string} */
         kind: 'oidc' | 'apiKey'
         id: string
+        /** @description For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
+        name?: string
         onBehalfOf?: string
       }
       method: string
@@ -2666,6 +2747,7 @@ export interface components {
     RestoreRequester: {
       kind: string
       id: string
+      name?: string
       onBehalfOf?: string
     }
     /** @description A signed checkpoint that the log is no longer consistent with. */
@@ -3032,6 +3114,7 @@ export interface components {
       oldestReceivedAt: string | null
     }
     CallbackReport: {
+      outage: null | components['schemas']['CurrentOutage']
       unreportedChanges: components['schemas']['UnreportedChanges']
       minutes: components['schemas']['Minute'][]
       recent: components['schemas']['Arrival'][]
@@ -3093,7 +3176,7 @@ export interface components {
       /** @description Null while the gap continues. */
       to: string | null
       /** @enum {string} */
-      cause: 'restored' | 'instance-silent' | 'not-running' | 'not-arriving' | 'declared' | 'rejecting'
+      cause: 'restored' | 'instance-silent' | 'rejecting' | 'not-running' | 'not-arriving' | 'declared'
     }
     CoveragePage: {
       /**
@@ -3103,6 +3186,12 @@ export interface components {
       since: string | null
       items: components['schemas']['ListedCoverageGap'][]
       nextCursor: string | null
+    }
+    DeclaredGap: {
+      from: string
+      to: string
+      /** @enum {string} */
+      cause: 'declared'
     }
     ForwardsItem: {
       name: string
@@ -4631,6 +4720,51 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
+    /** @description Instance still reporting */
+    'instance-reporting': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Log does not match a checkpoint */
+    'ledger-inconsistent': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description No restore to acknowledge; Log does not match a checkpoint */
+    'nothing-to-acknowledge.ledger-inconsistent': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Account in use; Under legal hold */
+    'account-in-use.legal-hold': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Erasure already running */
+    'erasure-running': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description Cursor from a different ledger; Cursor not in the ledger */
     'cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
@@ -4668,34 +4802,6 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
-    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Account in use; Under legal hold */
-    'account-in-use.legal-hold': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Erasure already running */
-    'erasure-running': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
     /** @description Webhook already exists; Cursor from a different ledger; Cursor not in the ledger */
     'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
@@ -4714,18 +4820,10 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Log does not match a checkpoint */
-    'ledger-inconsistent': {
+    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
       headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description No restore to acknowledge; Log does not match a checkpoint */
-    'nothing-to-acknowledge.ledger-inconsistent': {
-      headers: {
+        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -5083,7 +5181,8 @@ export interface operations {
            *       "status": "confirmed",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5131,7 +5230,8 @@ export interface operations {
            *       "status": "accepted",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5306,7 +5406,8 @@ export interface operations {
            *       "status": "confirmed",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5347,7 +5448,8 @@ export interface operations {
            *       "status": "accepted",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5432,7 +5534,8 @@ export interface operations {
            *       "status": "confirmed",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5478,7 +5581,8 @@ export interface operations {
            *       "status": "accepted",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5567,7 +5671,8 @@ export interface operations {
            *       "status": "confirmed",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5610,7 +5715,8 @@ export interface operations {
            *       "status": "accepted",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -5881,7 +5987,8 @@ export interface operations {
            *           "status": "confirmed",
            *           "requestedBy": {
            *             "kind": "apiKey",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "requestedAt": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
@@ -5969,7 +6076,8 @@ export interface operations {
            *           "status": "confirmed",
            *           "requestedBy": {
            *             "kind": "apiKey",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "requestedAt": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
@@ -6042,7 +6150,8 @@ export interface operations {
            *       "status": "confirmed",
            *       "requestedBy": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "reason": "Handed over for the evening",
@@ -6472,6 +6581,10 @@ export interface operations {
         content: {
           /**
            * @example {
+           *       "outage": {
+           *         "problem": "off",
+           *         "since": "2026-03-26T17:29:16.000Z"
+           *       },
            *       "unreportedChanges": {
            *         "lastHour": 1,
            *         "lastFoundAt": "2026-03-26T17:29:16.000Z",
@@ -7183,204 +7296,7 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  listEvents: {
-    parameters: {
-      query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
-        after?: string
-        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
-        types?: string
-        /** @description Return only events for this room. */
-        roomId?: string
-        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
-        wait?: number
-        /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
-        last?: number
-        /** @description Adds `hasMore`. Use it to stop at the end of a busy feed, which never returns an empty page. */
-        include?: 'hasMore'
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "events": [
-           *         {
-           *           "specversion": "1.0",
-           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "source": "/sdk-apps/1400000001",
-           *           "type": "room-ledger.OwnerChanged",
-           *           "subject": "live-42",
-           *           "time": "2026-03-26T17:29:16.000Z",
-           *           "datacontenttype": "application/json",
-           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "cursor": "AAAAAAAAAAQ",
-           *           "recordedtime": "2026-03-26T17:29:16.000Z",
-           *           "revision": 4,
-           *           "origin": "callback",
-           *           "timesource": "eventTime",
-           *           "authtype": "app_user",
-           *           "authid": "alice",
-           *           "partitionkey": "live-42",
-           *           "data": {
-           *             "roomId": "live-42",
-           *             "from": "alice",
-           *             "to": "bob"
-           *           }
-           *         }
-           *       ],
-           *       "cursor": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['EventsPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  streamEvents: {
-    parameters: {
-      query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
-        after?: string
-        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
-        types?: string
-        /** @description Return only events for this room. */
-        roomId?: string
-        /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
-        lastEventId?: string
-        /** @description An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
-        access_token?: string
-      }
-      header?: {
-        /**
-         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
-         * @example AAAAAAAAAAQ
-         */
-        'Last-Event-ID'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example id: AAAAAAAAAAQ
-           *     event: room-ledger.OwnerChanged
-           *     data: {"specversion":"1.0","type":"room-ledger.OwnerChanged"}
-           */
-          'text/event-stream': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listConsumers: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "oldestWaiting": null,
-           *           "name": "warehouse",
-           *           "from": "start",
-           *           "types": [
-           *             "OwnerChanged"
-           *           ],
-           *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "createdBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "delivered": "AAAAAAAAAAQ",
-           *           "lag": 0
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['Consumer'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getConsumer: {
+  declareCoverageGap: {
     parameters: {
       query?: never
       header?: {
@@ -7390,149 +7306,56 @@ export interface operations {
          */
         'On-Behalf-Of'?: string
       }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
-           *     }
-           */
-          'application/json': components['schemas']['Consumer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  registerConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
+      path?: never
       cookie?: never
     }
     requestBody: {
       content: {
         /**
          * @example {
-         *       "from": "start",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ]
+         *       "from": "2026-03-26T17:00:00.000Z",
+         *       "to": "2026-03-26T17:29:16.000Z",
+         *       "reason": "The vendor reported a callback incident"
          *     }
          */
-        'application/json': components['schemas']['ConsumerBody']
+        'application/json': components['schemas']['DeclareCoverageGapBody']
       }
     }
     responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
-           *     }
-           */
-          'application/json': components['schemas']['Consumer']
-        }
-      }
       /** @description Created */
       201: {
         headers: {
-          Location: components['headers']['Location']
           [name: string]: unknown
         }
         content: {
           /**
            * @example {
-           *       "oldestWaiting": null,
-           *       "name": "warehouse",
-           *       "from": "start",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ",
-           *       "lag": 0
+           *       "from": "2026-03-26T17:00:00.000Z",
+           *       "to": "2026-03-26T17:29:16.000Z",
+           *       "cause": "declared"
            *     }
            */
-          'application/json': components['schemas']['Consumer']
+          'application/json': components['schemas']['DeclaredGap']
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
-      409: components['responses']['consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-consumers.too-many-requests']
+      429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  deleteConsumer: {
+  declareInstanceGone: {
     parameters: {
-      query?: never
+      query: {
+        /** @description What happened. It is stored in the access log. */
+        reason: string
+        /** @description When the instance stopped accepting callbacks, between its last report and now. Default: now. Unix milliseconds are also accepted. */
+        goneAt?: string
+      }
       header?: {
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -7541,8 +7364,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
+        id: string
       }
       cookie?: never
     }
@@ -7559,1637 +7381,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  readConsumerEvents: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
-        wait?: number
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "events": [
-           *         {
-           *           "specversion": "1.0",
-           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "source": "/sdk-apps/1400000001",
-           *           "type": "room-ledger.OwnerChanged",
-           *           "subject": "live-42",
-           *           "time": "2026-03-26T17:29:16.000Z",
-           *           "datacontenttype": "application/json",
-           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "cursor": "AAAAAAAAAAQ",
-           *           "recordedtime": "2026-03-26T17:29:16.000Z",
-           *           "revision": 4,
-           *           "origin": "callback",
-           *           "timesource": "eventTime",
-           *           "authtype": "app_user",
-           *           "authid": "alice",
-           *           "partitionkey": "live-42",
-           *           "data": {
-           *             "roomId": "live-42",
-           *             "from": "alice",
-           *             "to": "bob"
-           *           }
-           *         }
-           *       ],
-           *       "cursor": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['EventsPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  acknowledgeEvents: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "cursor": "AAAAAAAAAAQ"
-         *     }
-         */
-        'application/json': components['schemas']['AckBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['ConsumerPosition']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  seekConsumer: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "to": "start"
-         *     }
-         */
-        'application/json': components['schemas']['SeekBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "delivered": "AAAAAAAAAAQ"
-           *     }
-           */
-          'application/json': components['schemas']['ConsumerPosition']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getFeedDescription: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /** @example asyncapi: 3.0.0 */
-          'application/yaml': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listSchemas: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "id": "https://ledger.example.org/schemas/OwnerChanged/1",
-           *           "type": "OwnerChanged",
-           *           "version": "1"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['SchemasItem'][]
-            nextCursor: null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getSchema: {
-    parameters: {
-      query?: never
-      header?: never
-      path: {
-        type: string
-        version: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /** @example {} */
-          'application/schema+json': {
-            [key: string]: unknown
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getFeedStatus: {
-    parameters: {
-      query?: {
-        /** @description Waits up to 5 s until the counted `rewrites` have finished, and otherwise responds with 503. */
-        waitForRewrites?: boolean
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "ledgerId": "ledgerId",
-           *       "version": "version",
-           *       "restoredAt": "2026-03-26T17:29:16.000Z",
-           *       "rewrites": 1,
-           *       "retentionBatches": 1,
-           *       "expiredBefore": "expiredBefore"
-           *     }
-           */
-          'application/json': components['schemas']['FeedStatus']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listErasures: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "rooms": 1,
-           *           "status": "running",
-           *           "requestedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "requestedAt": "2026-03-26T17:29:16.000Z",
-           *           "reason": "Handed over for the evening",
-           *           "events": 1,
-           *           "erasureId": "erasureId",
-           *           "remaining": [
-           *             "remaining"
-           *           ]
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['ErasuresItem'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  eraseAccount: {
-    parameters: {
-      query?: {
-        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
-        dryRun?: boolean
-      }
-      header?: {
-        /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
-        Prefer?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "account": "bob",
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['ErasureBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "events": 1,
-           *       "status": "running",
-           *       "reason": "Handed over for the evening",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['ErasureAnswer']
-        }
-      }
-      /** @description Accepted, but not confirmed yet */
-      202: {
-        headers: {
-          Location: components['headers']['Location']
-          'Preference-Applied': components['headers']['Preference-Applied']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "events": 1,
-           *       "status": "running",
-           *       "reason": "Handed over for the evening",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['ErasureAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['account-in-use.legal-hold']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getErasure: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        erasureId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "rooms": 1,
-           *       "status": "running",
-           *       "requestedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "requestedAt": "2026-03-26T17:29:16.000Z",
-           *       "reason": "Handed over for the evening",
-           *       "events": 1,
-           *       "erasureId": "erasureId",
-           *       "remaining": [
-           *         "remaining"
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Erasure']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listLegalHolds: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-        /** @description `true` lists only active holds, and `false` only released ones. By default, both are listed. */
-        active?: boolean
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "holdId": "holdId",
-           *           "reason": "Handed over for the evening",
-           *           "placedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "placedAt": "2026-03-26T17:29:16.000Z",
-           *           "releasedAt": "2026-03-26T17:29:16.000Z",
-           *           "roomId": "live-42",
-           *           "account": "bob",
-           *           "covers": {
-           *             "rooms": 1
-           *           }
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['LegalHold'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  placeLegalHold: {
-    parameters: {
-      query?: {
-        /** @description Return what the hold would cover, with status 200, and place no hold. */
-        dryRun?: boolean
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "roomId": "live-42",
-         *       "account": "bob",
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['PlaceLegalHoldBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "reason": "Handed over for the evening",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['PlacedHold']
-        }
-      }
-      /** @description Created */
-      201: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "holdId": "holdId",
-           *       "reason": "Handed over for the evening",
-           *       "placedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "placedAt": "2026-03-26T17:29:16.000Z",
-           *       "releasedAt": "2026-03-26T17:29:16.000Z",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['LegalHold']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['erasure-running']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  releaseLegalHold: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        holdId: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
-        'application/json': components['schemas']['ReleaseLegalHoldBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "holdId": "holdId",
-           *       "reason": "Handed over for the evening",
-           *       "placedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "placedAt": "2026-03-26T17:29:16.000Z",
-           *       "releasedAt": "2026-03-26T17:29:16.000Z",
-           *       "roomId": "live-42",
-           *       "account": "bob",
-           *       "covers": {
-           *         "rooms": 1
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['LegalHold']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listWebhooks: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-        /** @description The `nextCursor` of the previous page. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "types": [
-           *             "OwnerChanged"
-           *           ],
-           *           "roomId": "live-42",
-           *           "batch": 1,
-           *           "from": "start",
-           *           "state": "active",
-           *           "why": null,
-           *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "createdBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "keyRemoved": true,
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "lag": 0,
-           *           "oldestWaiting": null,
-           *           "waitingRooms": [],
-           *           "lastAnswers": [
-           *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *               "events": 1,
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
-           *             }
-           *           ]
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['Webhook'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  setWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "url": "https://example.com/events",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ],
-         *       "roomId": "live-42",
-         *       "from": "start"
-         *     }
-         */
-        'application/json': components['schemas']['WebhookBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['SetWebhookAnswer']
-        }
-      }
-      /** @description Created */
-      201: {
-        headers: {
-          Location: components['headers']['Location']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['SetWebhookAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      422: components['responses']['address-not-allowed']
-      429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  deleteWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Deleted */
-      204: {
-        headers: {
-          [name: string]: unknown
-        }
-        content?: never
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listWebhookAttempts: {
-    parameters: {
-      query?: {
-        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
-        limit?: number
-      }
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['Attempt'][]
-            nextCursor: null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  pauseWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  resumeWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  seekWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "to": "start"
-         *     }
-         */
-        'application/json': components['schemas']['SeekBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  skipEvent: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "cursor": "AAAAAAAAAAQ"
-         *     }
-         */
-        'application/json': components['schemas']['AckBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "keyRemoved": true,
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  renewWebhookSecret: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: {
-      content: {
-        /** @example {} */
-        'application/json': components['schemas']['SecretBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "secret": "secret"
-           *     }
-           */
-          'application/json': components['schemas']['RenewWebhookSecretAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  testWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "at": "2026-03-26T17:29:16.000Z",
-           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *       "events": 1,
-           *       "ok": true,
-           *       "answer": "204",
-           *       "ms": 1
-           *     }
-           */
-          'application/json': components['schemas']['Attempt']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listForwards: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "next": null,
-           *           "waiting": [],
-           *           "lastAnswers": [
-           *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "callback": "7@room-live-42",
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
-           *             }
-           *           ]
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['ForwardsItem'][]
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  skipCallback: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the backend, as listed by `GET /v1/forwards`. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "callback": "7@room-live-42"
-         *     }
-         */
-        'application/json': components['schemas']['SkipBody']
-      }
-    }
-    responses: {
-      /** @description Success */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "next": null,
-           *           "waiting": [],
-           *           "lastAnswers": [
-           *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "callback": "7@room-live-42",
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
-           *             }
-           *           ]
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['SkipCallbackItem'][]
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
+      409: components['responses']['instance-reporting']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
@@ -9420,7 +7612,8 @@ export interface operations {
            *           "acknowledgedAt": "2026-03-26T17:29:16.000Z",
            *           "acknowledgedBy": {
            *             "kind": "change-owner",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "reason": "Handed over for the evening",
            *           "checkpoint": {
@@ -9490,7 +7683,8 @@ export interface operations {
            *       "acknowledgedAt": "2026-03-26T17:29:16.000Z",
            *       "acknowledgedBy": {
            *         "kind": "change-owner",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "reason": "Handed over for the evening",
            *       "checkpoint": {
@@ -9865,7 +8059,7 @@ export interface operations {
         bom?: boolean
         /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
         ids?: 'spreadsheet' | 'plain'
-        /** @description A vendor account, a credential ID, or an `On-Behalf-Of` value. It must match exactly. */
+        /** @description A vendor account, a credential ID, the name of a person who signed in, or an `On-Behalf-Of` value. It must match exactly. */
         person: string
       }
       header?: {
@@ -10198,7 +8392,7 @@ export interface operations {
         bom?: boolean
         /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
         ids?: 'spreadsheet' | 'plain'
-        /** @description Return only requests made with the credential that has this ID. */
+        /** @description Return only requests made with the credential that has this ID or name. */
         by?: string
         /** @description Return only requests made on behalf of this person. */
         onBehalfOf?: string
@@ -10241,7 +8435,8 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "by": {
            *             "kind": "apiKey",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "call": "GET /v1/audit/anomalies",
            *           "path": "/v1/audit/anomalies",
@@ -10252,7 +8447,8 @@ export interface operations {
            *           "cut": false,
            *           "requestedBy": {
            *             "kind": "apiKey",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "method": "GET",
            *           "route": "/v1/audit/anomalies",
@@ -10461,7 +8657,8 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "by": {
            *             "kind": "apiKey",
-           *             "id": "dashboard"
+           *             "id": "dashboard",
+           *             "name": "warehouse"
            *           },
            *           "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
            *         }
@@ -10522,7 +8719,8 @@ export interface operations {
            *       "at": "2026-03-26T17:29:16.000Z",
            *       "by": {
            *         "kind": "apiKey",
-           *         "id": "dashboard"
+           *         "id": "dashboard",
+           *         "name": "warehouse"
            *       },
            *       "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
            *     }
@@ -10586,6 +8784,2035 @@ export interface operations {
       }
       400: components['responses']['invalid-request']
       503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listErasures: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "rooms": 1,
+           *           "status": "running",
+           *           "requestedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
+           *           "requestedAt": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "events": 1,
+           *           "erasureId": "erasureId",
+           *           "remaining": [
+           *             "remaining"
+           *           ]
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['ErasuresItem'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  eraseAccount: {
+    parameters: {
+      query?: {
+        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
+        dryRun?: boolean
+      }
+      header?: {
+        /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
+        Prefer?: string
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "account": "bob",
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ErasureBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ErasureAnswer']
+        }
+      }
+      /** @description Accepted, but not confirmed yet */
+      202: {
+        headers: {
+          Location: components['headers']['Location']
+          'Preference-Applied': components['headers']['Preference-Applied']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ErasureAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['account-in-use.legal-hold']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getErasure: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        erasureId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "rooms": 1,
+           *       "status": "running",
+           *       "requestedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "requestedAt": "2026-03-26T17:29:16.000Z",
+           *       "reason": "Handed over for the evening",
+           *       "events": 1,
+           *       "erasureId": "erasureId",
+           *       "remaining": [
+           *         "remaining"
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Erasure']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listLegalHolds: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description `true` lists only active holds, and `false` only released ones. By default, both are listed. */
+        active?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "holdId": "holdId",
+           *           "reason": "Handed over for the evening",
+           *           "placedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
+           *           "placedAt": "2026-03-26T17:29:16.000Z",
+           *           "releasedAt": "2026-03-26T17:29:16.000Z",
+           *           "roomId": "live-42",
+           *           "account": "bob",
+           *           "covers": {
+           *             "rooms": 1
+           *           }
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['LegalHold'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  placeLegalHold: {
+    parameters: {
+      query?: {
+        /** @description Return what the hold would cover, with status 200, and place no hold. */
+        dryRun?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "roomId": "live-42",
+         *       "account": "bob",
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['PlaceLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "reason": "Handed over for the evening",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['PlacedHold']
+        }
+      }
+      /** @description Created */
+      201: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['erasure-running']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  releaseLegalHold: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        holdId: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['ReleaseLegalHoldBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "holdId": "holdId",
+           *       "reason": "Handed over for the evening",
+           *       "placedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "placedAt": "2026-03-26T17:29:16.000Z",
+           *       "releasedAt": "2026-03-26T17:29:16.000Z",
+           *       "roomId": "live-42",
+           *       "account": "bob",
+           *       "covers": {
+           *         "rooms": 1
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['LegalHold']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listEvents: {
+    parameters: {
+      query?: {
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
+        after?: string
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
+        types?: string
+        /** @description Return only events for this room. */
+        roomId?: string
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
+        wait?: number
+        /** @description Return only the newest matching events. The value is the number of events, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search runs backward and stops after scanning about 50,000 events. */
+        last?: number
+        /** @description Adds `hasMore`. Use it to stop at the end of a busy feed, which never returns an empty page. */
+        include?: 'hasMore'
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "events": [
+           *         {
+           *           "specversion": "1.0",
+           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "source": "/sdk-apps/1400000001",
+           *           "type": "room-ledger.OwnerChanged",
+           *           "subject": "live-42",
+           *           "time": "2026-03-26T17:29:16.000Z",
+           *           "datacontenttype": "application/json",
+           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "cursor": "AAAAAAAAAAQ",
+           *           "recordedtime": "2026-03-26T17:29:16.000Z",
+           *           "revision": 4,
+           *           "origin": "callback",
+           *           "timesource": "eventTime",
+           *           "authtype": "app_user",
+           *           "authid": "alice",
+           *           "partitionkey": "live-42",
+           *           "data": {
+           *             "roomId": "live-42",
+           *             "from": "alice",
+           *             "to": "bob"
+           *           }
+           *         }
+           *       ],
+           *       "cursor": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['EventsPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  streamEvents: {
+    parameters: {
+      query?: {
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
+        after?: string
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
+        types?: string
+        /** @description Return only events for this room. */
+        roomId?: string
+        /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
+        lastEventId?: string
+        /** @description An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
+        access_token?: string
+      }
+      header?: {
+        /**
+         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
+         * @example AAAAAAAAAAQ
+         */
+        'Last-Event-ID'?: string
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example id: AAAAAAAAAAQ
+           *     event: room-ledger.OwnerChanged
+           *     data: {"specversion":"1.0","type":"room-ledger.OwnerChanged"}
+           */
+          'text/event-stream': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listConsumers: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "oldestWaiting": null,
+           *           "name": "warehouse",
+           *           "from": "start",
+           *           "types": [
+           *             "OwnerChanged"
+           *           ],
+           *           "createdAt": "2026-03-26T17:29:16.000Z",
+           *           "createdBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "delivered": "AAAAAAAAAAQ",
+           *           "lag": 0
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Consumer'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  registerConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "from": "start",
+         *       "types": [
+         *         "OwnerChanged"
+         *       ]
+         *     }
+         */
+        'application/json': components['schemas']['ConsumerBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      /** @description Created */
+      201: {
+        headers: {
+          Location: components['headers']['Location']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "oldestWaiting": null,
+           *       "name": "warehouse",
+           *       "from": "start",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ",
+           *       "lag": 0
+           *     }
+           */
+          'application/json': components['schemas']['Consumer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-consumers.too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  deleteConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Deleted */
+      204: {
+        headers: {
+          [name: string]: unknown
+        }
+        content?: never
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  readConsumerEvents: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
+        wait?: number
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "events": [
+           *         {
+           *           "specversion": "1.0",
+           *           "id": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "source": "/sdk-apps/1400000001",
+           *           "type": "room-ledger.OwnerChanged",
+           *           "subject": "live-42",
+           *           "time": "2026-03-26T17:29:16.000Z",
+           *           "datacontenttype": "application/json",
+           *           "dataschema": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "cursor": "AAAAAAAAAAQ",
+           *           "recordedtime": "2026-03-26T17:29:16.000Z",
+           *           "revision": 4,
+           *           "origin": "callback",
+           *           "timesource": "eventTime",
+           *           "authtype": "app_user",
+           *           "authid": "alice",
+           *           "partitionkey": "live-42",
+           *           "data": {
+           *             "roomId": "live-42",
+           *             "from": "alice",
+           *             "to": "bob"
+           *           }
+           *         }
+           *       ],
+           *       "cursor": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['EventsPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  acknowledgeEvents: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "cursor": "AAAAAAAAAAQ"
+         *     }
+         */
+        'application/json': components['schemas']['AckBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['ConsumerPosition']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  seekConsumer: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "to": "start"
+         *     }
+         */
+        'application/json': components['schemas']['SeekBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "delivered": "AAAAAAAAAAQ"
+           *     }
+           */
+          'application/json': components['schemas']['ConsumerPosition']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getFeedDescription: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /** @example asyncapi: 3.0.0 */
+          'application/yaml': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listSchemas: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "id": "https://ledger.example.org/schemas/OwnerChanged/1",
+           *           "type": "OwnerChanged",
+           *           "version": "1"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['SchemasItem'][]
+            nextCursor: null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getSchema: {
+    parameters: {
+      query?: never
+      header?: never
+      path: {
+        type: string
+        version: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /** @example {} */
+          'application/schema+json': {
+            [key: string]: unknown
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listWebhooks: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "types": [
+           *             "OwnerChanged"
+           *           ],
+           *           "roomId": "live-42",
+           *           "batch": 1,
+           *           "from": "start",
+           *           "state": "active",
+           *           "why": null,
+           *           "createdAt": "2026-03-26T17:29:16.000Z",
+           *           "createdBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
+           *           "keyRemoved": true,
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "lag": 0,
+           *           "oldestWaiting": null,
+           *           "waitingRooms": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *               "events": 1,
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Webhook'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  setWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "url": "https://example.com/events",
+         *       "types": [
+         *         "OwnerChanged"
+         *       ],
+         *       "roomId": "live-42",
+         *       "from": "start"
+         *     }
+         */
+        'application/json': components['schemas']['WebhookBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['SetWebhookAnswer']
+        }
+      }
+      /** @description Created */
+      201: {
+        headers: {
+          Location: components['headers']['Location']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['SetWebhookAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      422: components['responses']['address-not-allowed']
+      429: components['responses']['too-many-consumers.too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  deleteWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Deleted */
+      204: {
+        headers: {
+          [name: string]: unknown
+        }
+        content?: never
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listWebhookAttempts: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Attempt'][]
+            nextCursor: null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  pauseWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  resumeWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  seekWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "to": "start"
+         *     }
+         */
+        'application/json': components['schemas']['SeekBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  skipEvent: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "cursor": "AAAAAAAAAAQ"
+         *     }
+         */
+        'application/json': components['schemas']['AckBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  renewWebhookSecret: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: {
+      content: {
+        /** @example {} */
+        'application/json': components['schemas']['SecretBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "secret": "secret"
+           *     }
+           */
+          'application/json': components['schemas']['RenewWebhookSecretAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  testWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "at": "2026-03-26T17:29:16.000Z",
+           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *       "events": 1,
+           *       "ok": true,
+           *       "answer": "204",
+           *       "ms": 1
+           *     }
+           */
+          'application/json': components['schemas']['Attempt']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listForwards: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "next": null,
+           *           "waiting": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "callback": "7@room-live-42",
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['ForwardsItem'][]
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  skipCallback: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the backend, as listed by `GET /v1/forwards`. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "callback": "7@room-live-42"
+         *     }
+         */
+        'application/json': components['schemas']['SkipBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "next": null,
+           *           "waiting": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "callback": "7@room-live-42",
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['SkipCallbackItem'][]
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getFeedStatus: {
+    parameters: {
+      query?: {
+        /** @description Waits up to 5 s until the counted `rewrites` have finished, and otherwise responds with 503. */
+        waitForRewrites?: boolean
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "ledgerId": "ledgerId",
+           *       "version": "version",
+           *       "restoredAt": "2026-03-26T17:29:16.000Z",
+           *       "rewrites": 1,
+           *       "retentionBatches": 1,
+           *       "expiredBefore": "expiredBefore"
+           *     }
+           */
+          'application/json': components['schemas']['FeedStatus']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -10871,6 +11098,10 @@ export interface operations {
            *           "command": "Live.CallbackAfterChangeOwner",
            *           "sender": "203.0.113.7"
            *         },
+           *         "outage": {
+           *           "problem": "off",
+           *           "since": "2026-03-26T17:29:16.000Z"
+           *         },
            *         "unreportedChanges": {
            *           "lastHour": 1,
            *           "lastFoundAt": "2026-03-26T17:29:16.000Z",
@@ -10878,6 +11109,15 @@ export interface operations {
            *           "isOutage": true
            *         }
            *       },
+           *       "silentInstances": [
+           *         {
+           *           "host": "host",
+           *           "lastReportAt": "2026-03-26T17:29:16.000Z",
+           *           "id": "dashboard",
+           *           "name": "warehouse",
+           *           "since": "2026-03-26T17:29:16.000Z"
+           *         }
+           *       ],
            *       "checklist": [
            *         {
            *           "id": "reason-required",

@@ -1,6 +1,10 @@
-/** Records when the ledger could receive callbacks. Start with `coverage.ts`. */
+/** Records when the ledger may have missed callbacks. Start with `coverage.ts`, and then read `arrival/callback-arrival.ts`. */
+export { CallbackArrival, type ArrivalVerdict, type LossSource } from './arrival/callback-arrival.js'
+export { findConfigFaults, isOtherUrl } from './arrival/config-faults.js'
+export { readArrivalReport, type ArrivalReport, type CurrentOutage } from './arrival/current-outage.js'
 export { Coverage, toTimeSpan } from './coverage.js'
 export { confirmInboxesOffline, hasSilentInstance } from './other-instances.js'
+export type { OutageFinding } from './outage.js'
 export { getTrailEnd, getTrailSpan, readLookupSpan } from './room-spans.js'
 export { RunTracker } from './run-tracker.js'
 export { isCoverageStream } from '../streams.js'

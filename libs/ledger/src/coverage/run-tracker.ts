@@ -16,6 +16,7 @@ export interface RunTrackerDeps {
   readonly now: () => number
   /** Returns monotonic milliseconds. The default, unlike `performance.now()`, includes the time that the machine was suspended. */
   readonly steadyNow?: () => number
+  readonly hasBuiltInSandbox?: boolean
   readonly logger: Logger
 }
 
@@ -35,7 +36,6 @@ export class RunTracker {
   private readonly mutex = new KeyedMutex()
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
   private readonly steadyNow: () => number
-  private hasBuiltInSandbox = false
   private lastSteadyTime = 0
   private hasSaveFailed = false
   /** True if the clock was behind the previous run when this one began, as on a machine that has not set its clock yet. */
@@ -51,6 +51,10 @@ export class RunTracker {
 
   get instance(): string {
     return this.state.instance
+  }
+
+  get hasBuiltInSandbox(): boolean {
+    return this.deps.hasBuiltInSandbox === true
   }
 
   /** When the latest run began. */
@@ -69,9 +73,8 @@ export class RunTracker {
   }
 
   /** Call this when the port has opened. */
-  async open({ hasBuiltInSandbox = false } = {}): Promise<void> {
+  async open(): Promise<void> {
     if (!this.openRun) {
-      this.hasBuiltInSandbox = hasBuiltInSandbox
       this.beginRun()
       this.saveTask.start()
       await this.save()

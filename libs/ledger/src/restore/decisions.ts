@@ -5,7 +5,7 @@ import { ledgerStreamName, minimumReleaseStream, type EventLog, type EventToAppe
 import { createSalt } from '../envelope.js'
 import { erasedRequestHash } from '../operations/idempotency.js'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
-import { erasuresStream, legalHoldsStream, retentionPausesStream, signOutStreamPrefix } from '../streams.js'
+import { coverageStream, erasuresStream, legalHoldsStream, retentionPausesStream, signOutStreamPrefix } from '../streams.js'
 
 /** Returns a value that identifies a decision in both ledgers, or undefined if the event is not a decision. */
 type Identify = (event: RecordedEvent) => unknown
@@ -23,6 +23,8 @@ const decisionStreams: Readonly<Record<string, Identify>> = {
   // Without its `ErasureCompleted`, an erasure counts as running until the restored file has been compacted too.
   [erasuresStream]: ({ type, data }) => (type === 'ErasureRequested' ? data['erasureId'] : undefined),
   [restoresStream]: ({ data }) => data['number'],
+  // A declared gap, or an outage that was detected later, can lie before the backup.
+  [coverageStream]: ({ id, data }) => (data['actualCause'] === undefined ? undefined : id),
   webhooks: byEventId,
   feedConsumers: byEventId,
 }

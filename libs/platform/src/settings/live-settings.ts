@@ -70,6 +70,11 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     }
   }
 
+  const callbackProbe = choice('LIVE_CALLBACK_PROBE', 'false', ['true', 'false']) === 'true'
+  if (callbackProbe && string('PUBLIC_URL') === undefined) {
+    report('LIVE_CALLBACK_PROBE', 'requires PUBLIC_URL, to which the test callbacks are sent')
+  }
+
   return {
     baseUrl: vendorUrl?.href.replace(/\/+$/, '') ?? '',
     sdkAppId: integer('LIVE_SDK_APP_ID', 0, 1, maxAppId),
@@ -81,6 +86,8 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     /** The tokens that callbacks may be signed with. The list can be empty only if LIVE_CALLBACK_UNSIGNED allows unsigned callbacks. */
     callbackTokens,
     callbackPathSecret,
+    /** Whether to send a test callback through the public URL after a quiet minute. */
+    callbackProbe,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
     /** The size limit of the inbox. 0 disables it. */
     callbackInboxBytes: integer('LIVE_CALLBACK_INBOX_MB', 1024, 0, 1_048_576) * 1024 * 1024,

@@ -43,6 +43,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     // Show this item only if the service uses the sandbox's key file, which has a single key. With any other file, there is no way to tell
     // whether clients share a key.
     'api-keys': basename(settings.apiKeysFile ?? '') === 'sandbox-api-keys.json',
+    'callback-probe': publicUrl !== undefined,
     'metrics-closed': !isLocal || isBehindProxy || metricsScope !== undefined,
     // Without TLS, the driver does not send the password. In that case, this item applies only if the URL contains the default password.
     'store-password': hasStorePassword && (hasStoreTls || hasDefaultPassword),
@@ -79,7 +80,14 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
       !allowsAnySender,
       `LIVE_CALLBACK_ALLOWED_IPS is ${live.callbackAllowedIps ? 'too wide' : 'not set'}, so callbacks are accepted from any IP address, not only the vendor's`,
     ],
-    'public-url-https': [isHttps, 'PUBLIC_URL is not an https:// URL, so requests and their API keys can be read in transit'],
+    'callback-probe': [
+      live.callbackProbe,
+      'LIVE_CALLBACK_PROBE is false, so a stopped proxy or an expired certificate can look like a quiet period. Set it to true',
+    ],
+    'public-url-https': [
+      isHttps,
+      'PUBLIC_URL is not an https:// URL, so requests and their API keys can be read in transit. LIVE_CALLBACK_PROBE also needs the public URL',
+    ],
     'trusted-proxies': [
       trustedProxies !== undefined,
       'TRUSTED_PROXIES is not set, so all clients behind your TLS proxy appear to have the same IP address',

@@ -56,13 +56,18 @@ export const QueryBoolean = (description: string): PropertyDecorator =>
 const timeFormats = 'a timestamp with a time zone, such as 2026-03-26T17:29:16Z, or Unix milliseconds'
 
 /** An RFC 3339 timestamp or Unix milliseconds. It is converted to a UTC timestamp with milliseconds. */
-export const OptionalTime = (description: string): PropertyDecorator =>
-  OptionalField(
-    { type: String, format: 'date-time', description: `${description} Unix milliseconds are also accepted.` },
-    // `parseTime` turns an invalid time into null, which this rule rejects.
-    IsString({ message: `$property must be ${timeFormats}` }),
-    ParseWith(parseTime),
-  )
+export const OptionalTime = (description: string): PropertyDecorator => OptionalField(describeTime(description), IsTime())
+
+export const RequiredTime = (description: string): PropertyDecorator => applyDecorators(ApiProperty(describeTime(description)), IsTime())
+
+const describeTime = (description: string) => ({
+  type: String,
+  format: 'date-time',
+  description: `${description} Unix milliseconds are also accepted.`,
+})
+
+/** `parseTime` turns an invalid time into null, which the first rule rejects. */
+const IsTime = (): PropertyDecorator => applyDecorators(IsString({ message: `$property must be ${timeFormats}` }), ParseWith(parseTime))
 
 /**
  * Like `OptionalTime`, for a request that has a `zone` parameter. It also accepts a date, which means the start of that day in the zone.

@@ -30,6 +30,8 @@ interface ServiceRefusals {
   'out-of-range': { readonly field: string; readonly message: string }
   'bad-field': { readonly field: string; readonly message: string }
   'drift-not-held': { readonly state: DriftScanState['state']; readonly decision: string }
+  'unknown-instance': { readonly id: string }
+  'instance-reporting': { readonly id: string }
   'room-unknown-everywhere': { readonly roomId: string }
 }
 /** The reason why a command or query was rejected. */
@@ -167,6 +169,14 @@ const problems: {
       state === 'held'
         ? 'The list of missing rooms has changed since you reviewed it. Review it again with GET /v1/drift.'
         : `There is nothing to ${decision}, because the drift scan is not waiting for a decision (current state: ${state}).`,
+  }),
+  'unknown-instance': ({ id }) => ({
+    type: 'not-found',
+    detail: `The instance ${JSON.stringify(id)} was not found. See silentInstances in GET /v1/status.`,
+  }),
+  'instance-reporting': ({ id }) => ({
+    type: 'instance-reporting',
+    detail: `The instance ${id} is still reporting, so it is not gone. Stop it first.`,
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
     type: 'not-found',

@@ -1,0 +1,31 @@
+import { applyDecorators } from '@nestjs/common'
+import { ApiSchema } from '@nestjs/swagger'
+import { Matches } from 'class-validator'
+import { RequiredString } from '../../common/dto/body-fields.js'
+import { OptionalTime, RequiredTime } from '../../common/dto/query-fields.js'
+
+const RequiredReason = (): PropertyDecorator =>
+  applyDecorators(
+    RequiredString(500, 'What happened. It is stored in the access log.'),
+    Matches(/\S/, { message: '$property must not be blank' }),
+  )
+
+@ApiSchema({ name: 'DeclareCoverageGapBody' })
+export class DeclareGapDto {
+  @RequiredTime('The start of the outage, inclusive.')
+  from: string
+
+  @RequiredTime('The end of the outage, exclusive. It must not be in the future.')
+  to: string
+
+  @RequiredReason()
+  reason: string
+}
+
+export class DeclareGoneDto {
+  @RequiredReason()
+  reason: string
+
+  @OptionalTime('When the instance stopped accepting callbacks, between its last report and now. Default: now.')
+  goneAt?: string
+}

@@ -1,0 +1,231 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { callbackCommands, type CallbackConfig } from '#live-engine'
+import { silentLogger as logger } from '../../../test/support/test-logger.js'
+import { createMemoryStore } from '../../store/test/memory-store.js'
+import { CallbackArrival, Coverage, RunTracker } from '../src/coverage/index.js'
+
+const publicUrl = 'https://ledger.test'
+const requirements = { publicUrl, callbackPathSecret: undefined, callbackTokens: ['token'], callbackKeep: ['Live.NeverEnabled'] }
+const commands = Object.values(callbackCommands)
+const correctConfig: CallbackConfig = { url: `${publicUrl}/callbacks/live`, commands, token: 'token' }
+const mirrorConfig = { ...correctConfig, url: 'https://backend.test/hook' }
+const hour = 3_600
+
+const between = (min: number, max: number) => expect.toSatisfy((value) => min <= value && value <= max, `between ${min} and ${max}`)
+
+/** Runs instances on a simulated clock, without a network. All times are in seconds, starting at 0. */
+const simulate = ({ config = correctConfig, isShared = false } = {}) => {
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] })
+  // Writing the instance file takes real time, so a restarted instance relies on the store alone.
+  vi.spyOn(RunTracker.prototype, 'save').mockResolvedValue()
+  const dataDir = mkdtempSync(join(tmpdir(), 'arrival-'))
+  onTestFinished(() => {
+    vi.useRealTimers()
+    vi.restoreAllMocks()
+    rmSync(dataDir, { recursive: true })
+  })
+  const store = { ...createMemoryStore(), ...(isShared && { syncRewrites: async () => -1n }) }
+  const epoch = Date.now()
+  const now = () => Date.now()
+  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0 }
+  const send = async () => {
+    outside.probes += 1
+    return outside.isProxyUp ? undefined : 'ECONNREFUSED'
+  }
+  const losses = { findOutages: async () => [], summarize: () => ({ lastLossAt: -Infinity, lastRecordedAt: -Infinity }) }
+
+  const start = async () => {
+    const tracker = new RunTracker({ dataDir, inbox: { backlog: { waiting: 0, oldestReceivedAt: null } }, now, steadyNow: now, logger })
+    const coverage = new Coverage({ store, tracker, now, logger })
+    const sources = {
+      losses,
+      probe: { publicUrl, send },
+      readConfig: async () => outside.config,
+      getClockLeadMs: () => outside.clockLeadMs,
+    }
+    const arrival = new CallbackArrival({ coverage, tracker, requirements, now, logger, ...sources })
+    await tracker.open()
+    await coverage.start()
+    arrival.start()
+    const receive = (command = commands[0]) => tracker.arrival.noteCallback(command, now())
+    return {
+      tracker,
+      arrival,
+      receive,
+      receiveFor: async (seconds: number) => {
+        for (let passed = 0; passed < seconds; passed += 10) {
+          await pass(10)
+          receive()
+        }
+      },
+      stop: async () => {
+        arrival.stop()
+        await tracker.close()
+        await coverage.stop()
+      },
+      listGaps: () =>
+        coverage
+          .findGaps({ from: -Infinity, to: Infinity })
+          .map(({ cause, from, to }) => [cause, (from - epoch) / 1000, (to - epoch) / 1000]),
+    }
+  }
+  return { start, outside, store }
+}
+
+const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000)
+
+it('records no gap in a healthy week with quiet nights and single failed probes', async () => {
+  const { start, outside } = simulate()
+  const instance = await start()
+  const stepSeconds = 20
+  const evening = 14 * hour
+  for (let seconds = 0; seconds < 7 * 24 * hour; seconds += stepSeconds) {
+    const timeOfDay = seconds % (24 * hour)
+    if (timeOfDay <= evening) {
+      instance.receive()
+    }
+    // Only the first probe of each night falls into this minute.
+    outside.isProxyUp = timeOfDay < evening || timeOfDay >= evening + 60
+    vi.setSystemTime(Date.now() + (stepSeconds - 1) * 1000)
+    await pass(1)
+  }
+  expect([instance.listGaps(), instance.arrival.verdict.outage]).toEqual([[], undefined])
+  expect(outside.probes).toEqual(between(7 * 590, 7 * 610))
+})
+
+describe('the probe', () => {
+  it.each([0, 20, 40])('finds an outage that begins %i s into a quiet minute, and stores it for release 0.4.0', async (offset) => {
+    const { start, outside, store } = simulate()
+    const instance = await start()
+    await pass(120 + offset)
+    outside.isProxyUp = false
+    await pass(180)
+    expect(instance.arrival.verdict.state).toBe('unreachable')
+    outside.isProxyUp = true
+    await pass(60)
+
+    expect(instance.listGaps()).toEqual([['not-arriving', between(60, 120 + offset), between(300 + offset, 316 + offset)]])
+    const records = (await Array.fromAsync(store.readStream('coverage'))).filter(({ type }) => type === 'GapObserved')
+    expect(new Set(records.map(({ data }) => data.cause))).toEqual(new Set(['rejecting']))
+  })
+
+  it('finds the first outage of a service that has never been quiet', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(900)
+    expect(outside.probes).toBe(1)
+    outside.isProxyUp = false
+    await pass(90)
+    expect(instance.listGaps()).toEqual([['not-arriving', 900, Infinity]])
+  })
+
+  it('causes no gap until it has succeeded once', async () => {
+    const { start, outside } = simulate()
+    outside.isProxyUp = false
+    const instance = await start()
+    await pass(hour)
+    expect(instance.listGaps()).toEqual([])
+  })
+
+  it('causes no gap while another instance receives callbacks', async () => {
+    const { start, outside } = simulate({ isShared: true })
+    const [idle, busy] = [await start(), await start()]
+    await pass(120)
+    outside.isProxyUp = false
+    await busy.receiveFor(600)
+    expect(idle.listGaps()).toEqual([])
+  })
+})
+
+describe("the vendor's configuration", () => {
+  it.each([{ token: 'other' }, { token: undefined }, { url: undefined }, { url: mirrorConfig.url }])(
+    'is a gap that no probe ends, until the vendor has applied the repair of %o',
+    async (change) => {
+      const { start, outside } = simulate()
+      const instance = await start()
+      await pass(600)
+      outside.config = { ...correctConfig, ...change }
+      await pass(600)
+      outside.config = correctConfig
+      await pass(600)
+      expect(instance.listGaps()).toEqual([['not-arriving', between(585, 600), between(1320, 1336)]])
+    },
+  )
+
+  it('is a gap for a missing command, which only that command ends', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(600)
+    outside.config = { ...correctConfig, commands: commands.slice(0, -1) }
+    await instance.receiveFor(600)
+    outside.config = correctConfig
+    await instance.receiveFor(30)
+    instance.receive(commands.at(-1))
+    expect(instance.listGaps()).toEqual([['not-arriving', between(585, 600), 1230]])
+  })
+
+  it('is a gap for a wrong token, although callbacks arrived while the vendor applied it', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(600)
+    outside.config = { ...correctConfig, token: 'other' }
+    await instance.receiveFor(120)
+    await pass(60)
+    expect(instance.listGaps()).toEqual([['not-arriving', between(600, 720), Infinity]])
+  })
+
+  it('is no gap for a mirror, even after quiet periods and restarts, until the URL changes again', async () => {
+    const { start, outside } = simulate({ config: mirrorConfig })
+    const first = await start()
+    await pass(hour)
+    await first.receiveFor(10)
+    await pass(hour)
+    await first.stop()
+    const second = await start()
+    await pass(hour)
+    expect([second.listGaps(), second.arrival.verdict.outage]).toEqual([[], undefined])
+
+    outside.config = { ...mirrorConfig, url: 'https://elsewhere.test' }
+    await pass(20)
+    expect(second.listGaps()).toEqual([['not-arriving', between(3 * hour - 5, 3 * hour + 10), Infinity]])
+  })
+
+  it('keeps the gap of a wrong URL that a mirror repairs later', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(600)
+    outside.config = mirrorConfig
+    await pass(600)
+    await instance.receiveFor(10)
+    await pass(600)
+    expect(instance.listGaps()).toEqual([['not-arriving', 600, 1210]])
+  })
+})
+
+describe('a refused signature that another instance accepted', () => {
+  it.each([
+    ['is no gap', 0, []],
+    [
+      "is a gap by both clocks if the vendor's clock confirms it",
+      90_000,
+      [
+        ['rejecting', between(69, 70), 101],
+        ['rejecting', 160, between(190, 191)],
+      ],
+    ],
+  ])('%s', async (_, clockLeadMs, gaps) => {
+    const { start, outside } = simulate({ isShared: true })
+    const [accepting, refusing] = [await start(), await start()]
+    await pass(100)
+    const signedAt = Date.now()
+    accepting.tracker.recordSignature(signedAt)
+    await pass(90)
+    outside.clockLeadMs = clockLeadMs
+    refusing.tracker.recordSignature(signedAt, { isRefused: true })
+    await pass(20)
+    expect(refusing.listGaps()).toEqual(gaps)
+  })
+})

@@ -1,0 +1,83 @@
+import fc from 'fast-check'
+import { describeCallback } from '../model/callback.js'
+import { clock } from '../simulation/clock.js'
+import { crash, restart } from './operations.js'
+import { anyPerson, anyRoom, defineStep } from './step.js'
+import { changeRoom } from './traffic.js'
+
+const configFaults = {
+  url: { Url: 'https://another-backend.test/hook' },
+  token: { Token: 'another-token' },
+  commands: { CallbackCommandList: [] },
+}
+/** Long enough for a probe to succeed, and for the vendor to apply its configuration. */
+const calmSeconds = 150
+
+/** Faster than sleeping, and in steps that no timeout notices. */
+const passSeconds = async (seconds: number): Promise<void> => {
+  for (const end = clock.now() + seconds * 1000; clock.now() < end;) {
+    clock.skip(500)
+    await clock.sleep()
+  }
+}
+
+/** The service runs, but no callback reaches it, for long enough that the outage can be detected. */
+export const outageInFront = defineStep({
+  weight: 3,
+  isBlocking: true,
+  args: {
+    fault: fc.constantFrom('proxy', 'proxy', 'url', 'token', 'commands'),
+    interruption: fc.constantFrom('none', 'restart', 'crash'),
+    room: anyRoom,
+    person: anyPerson,
+  },
+  run: async (system, instance, { fault, interruption, room, person }) => {
+    const { vendor, proxy, model } = system
+    const loseChange = (change: 'reopen' | 'handOver'): void => {
+      for (const callback of changeRoom(system, system.toRoomId(room), change, system.people[person]).filter(Boolean)) {
+        callback!.sentAt.push(clock.now())
+        system.log(`  ${describeCallback(callback!)}: does not arrive`)
+      }
+    }
+    for (const faulty of system.faults.keys()) {
+      await system.endFault(faulty)
+    }
+    await system.finishStepsInFlight()
+    await passSeconds(calmSeconds)
+
+    system.noteFault()
+    const from = clock.now()
+    const correctConfig = vendor.config
+    vendor.config = { ...correctConfig, ...configFaults[fault] }
+    proxy!.setBlocked(fault === 'proxy')
+    loseChange('handOver')
+    await passSeconds(50)
+    if (interruption !== 'none') {
+      await { crash, restart }[interruption].run(system, instance, { duration: 0, skipsInboxOnly: true, rebuilds: false })
+      await system.endFault(instance)
+    }
+    await passSeconds(70)
+    loseChange('reopen')
+    vendor.config = correctConfig
+    proxy!.setBlocked(false)
+    model.arrival.outages.push({ from, to: clock.now() })
+    await passSeconds(calmSeconds)
+  },
+})
+
+export const declareGap = defineStep({
+  weight: 1,
+  isBlocking: true,
+  args: {},
+  run: async (system, instance) => {
+    if (!instance.isHealthy) {
+      return
+    }
+    system.noteFault()
+    const [from, to] = [clock.now() - 20_000, clock.now() - 10_000]
+    const body = { from: new Date(from).toISOString(), to: new Date(to).toISOString(), reason: 'An outage at the vendor' }
+    if ((await system.call(instance, 'POST', '/v1/coverage', body)).status === 201) {
+      system.model.arrival.declaredGaps.push({ from, to })
+    }
+  },
+})
