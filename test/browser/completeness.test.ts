@@ -3,19 +3,20 @@ import { createNonRoomEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const hoursAgo = (hours: number): number => Date.now() - hours * 3_600_000
+const toTimestamp = (time: number): string => new Date(time).toISOString()
 
 withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => {
   describe('the console', () => {
     const setup = setUpBrowserAndService()
 
     it('ignores a brief restart, and reports a longer gap in one notice and in its charts', async () => {
-      const { browser, world } = setup
+      const { world } = setup
       await sendCallbacks(world, buildCreateCallback('hall', 'anna', hoursAgo(90)))
       await world.restart()
-      const calmPage = await openConsole(browser, world)
+      const calmPage = await openConsoleAs('analyst', setup)
       await calmPage.locator('.bar-chart').waitFor()
       expect(await calmPage.locator('.notice, .coverage-gap').count()).toBe(0)
 
@@ -27,16 +28,63 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       })
 
       for (const path of ['/overview', '/broadcasts', '/rooms/hall']) {
-        const page = await openConsole(browser, world, path)
+        const page = await openConsoleAs('analyst', setup, path)
         await page.getByText('Shaded: callbacks may have been missed').waitFor()
         expect(await page.locator('.coverage-gap').count()).toBe(1)
-        expect(await page.locator('.notice').allTextContents()).toEqual([expect.stringMatching(/For 6.+may have missed callbacks/)])
+        await page.getByText('The service was rejecting callbacks').waitFor()
+        expect(await page.locator('.notice').allTextContents()).toEqual([
+          expect.stringMatching(/For 6.+may have missed callbacks\.The service was rejecting callbacks: [^–]+ UTC – [^–]+ UTCView gaps$/),
+        ])
         await expectAccessible(page)
       }
     })
 
+    it('marks only the rooms and rows that a gap can affect', async () => {
+      const destroy = {
+        CallbackCommand: 'Live.CallbackAfterDestroyRoom',
+        RoomId: 'ended',
+        Operator_Account: 'ben',
+        EventTime: hoursAgo(60),
+      }
+      await sendCallbacks(setup.world, buildCreateCallback('ended', 'ben', hoursAgo(61)), destroy)
+      const page = await openConsoleAs('analyst', setup, '/broadcasts')
+      const totals = page.getByRole('table', { name: 'By owner' })
+      await totals.getByRole('row', { name: /anna.*overlaps a gap/ }).waitFor()
+      expect(await totals.getByRole('row', { name: 'ben' }).innerHTML()).not.toContain('gap')
+      expect(await page.getByRole('row').filter({ hasText: 'Overlaps a gap' }).textContent()).toContain('hall')
+
+      for (const path of ['/rooms/ended', `/rooms/hall?at=${toTimestamp(hoursAgo(70))}`]) {
+        await page.goto(setup.world.url + path)
+        await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
+        expect(await page.getByText('may have missed callbacks').count()).toBe(0)
+      }
+      // The room ID may have been used again during the gap.
+      await page.goto(`${setup.world.url}/rooms/ended?at=${toTimestamp(hoursAgo(10))}`)
+      await page.getByText('The service was rejecting callbacks').waitFor()
+    })
+
+    it("links an auditor to the gaps of a lookup's period, including a restart that contains the requested time", async () => {
+      await sendCallbacks(setup.world, buildCreateCallback('recent', 'carla', hoursAgo(2)))
+      const restart = (await setup.world.api('get', '/v1/coverage')).body.items.findLast(({ briefRestart }) => briefRestart)
+      const page = await openConsoleAs('auditor', setup, `/audit?room=recent&at=${restart.from}`)
+      const rows = page.getByRole('table', { name: 'Coverage gaps' }).getByRole('row', { name: 'The service' })
+
+      await page.getByRole('link', { name: 'View gaps' }).click()
+      expect(await rows.textContent()).toContain('was not running')
+
+      await page.getByRole('link', { name: 'Include other periods' }).click()
+      await rows.getByText('was rejecting callbacks').waitFor()
+      expect(await rows.count()).toBe(1)
+    })
+
+    it('says once, without a warning, that a period starts before coverage began', async () => {
+      const page = await openConsoleAs('auditor', setup, '/audit/owner-changes?period=quarter&date=2020-02-01')
+      await page.getByText('coverage begins on').waitFor()
+      expect(await page.locator('.notice').count()).toBe(0)
+    })
+
     it('waits for totals that the service withholds during a rebuild', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/keys')
+      const page = await openConsoleAs('analyst', setup, '/keys')
       await page.route(/\/v1\/broadcasts/, (route) =>
         route.fulfill({ status: 503, json: { type: '/problems/not-caught-up', status: 503 } }),
       )

@@ -35,6 +35,7 @@ const screens = {
   health: '/health',
   production: '/health/production',
   account: '/accounts/anna',
+  coverage: '/coverage',
   keys: '/keys',
   mistyped: '/romos',
 }

@@ -52,6 +52,7 @@ const routeTree = root.addChildren([
   lazyRoute('/health/production', () => import('./health/health.js'), 'ProductionChecklistPage'),
   lazyRoute('/accounts/$account', () => import('./account/account.js'), 'AccountPage'),
   lazyRoute('/events/$eventId', () => import('./events/event.js'), 'EventPage'),
+  lazyRoute('/coverage', () => import('./coverage/coverage.js'), 'CoveragePage'),
   lazyRoute('/keys', () => import('./keys/keys.js'), 'KeysPage'),
 ])
 

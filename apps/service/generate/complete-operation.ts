@@ -61,7 +61,9 @@ export const enrichOpenApiOperation = (
   }
   const commonHeaders = [
     ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
-    ...(completeness?.coveragePeriod ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts', 'Ledger-Covered-Since'] : []),
+    ...(completeness?.coveragePeriod
+      ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts', 'Ledger-Coverage-Period', 'Ledger-Covered-Since']
+      : []),
   ]
   const describeJson = (status: number, handlerSchema: JsonSchema) => {
     const body = status in schemaNames ? { $ref: `#/components/schemas/${schemaNames[status]}` } : handlerSchema

@@ -52,6 +52,11 @@ export const responseHeaders = {
     schema: { type: 'integer' },
     example: 1,
   },
+  'Ledger-Coverage-Period': {
+    description:
+      'The period whose gaps were counted, as `from/to`. Pass both to `GET /v1/coverage`, except for `..`, which is an open end.',
+    schema: { type: 'string' },
+  },
   'Ledger-Covered-Since': {
     description: 'When coverage was first recorded, if `from` or `at` is earlier.',
     schema: text,

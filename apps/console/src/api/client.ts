@@ -1,7 +1,7 @@
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
 import createQueryClient from 'openapi-react-query'
 import { createLedgerClient, isRetryableStatus, LedgerError, type Problem } from '#client'
-import { ignoreBriefRestarts } from './completeness.js'
+import { addGapPeriod } from './completeness.js'
 
 export type { Problem, Schemas } from '#client'
 
@@ -37,7 +37,7 @@ export const ledger = createLedgerClient({ url: serviceUrl(''), fetch: fetchFrom
 
 /** The low-level API client, which takes URL paths and returns `{ data, error, response }` instead of throwing. */
 export const apiClient = ledger.http
-apiClient.use({ onResponse: ({ response }) => ignoreBriefRestarts(response) })
+apiClient.use({ onResponse: ({ response }) => addGapPeriod(response) })
 
 /** React Query hooks for the same API, such as `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
 export const api = createQueryClient(apiClient)

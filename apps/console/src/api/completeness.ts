@@ -1,9 +1,19 @@
+/** The period in which a response's coverage gaps lie. An open end is undefined. */
+export interface GapPeriod {
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+  /** The requested time, if there was one. */
+  readonly at?: string | undefined
+}
+
 /** The fields that say how complete a response is. */
 interface Marks {
   readonly indexLag?: number
   readonly expiredBefore?: string
   readonly inboxBacklog?: number
-  readonly coverageGaps?: { readonly count: number; readonly seconds: number }
+  readonly coveredSince?: string
+  /** Added by `addGapPeriod`. */
+  readonly gapPeriod?: GapPeriod
   readonly total?: number
 }
 
@@ -25,15 +35,23 @@ export const findExpiredBefore = (data: unknown): string | undefined =>
 /** Returns the number of callbacks that a query's data lacks, because they waited in the inbox. */
 export const countInboxBacklog = (data: unknown): number => Math.max(0, ...listResponses(data).map(({ inboxBacklog = 0 }) => inboxBacklog))
 
-/** Returns for how many seconds of a query's period callbacks may have been missed. */
-export const countGapSeconds = (data: unknown): number => listResponses(data)[0]?.coverageGaps?.seconds ?? 0
+/** Returns when coverage began, if a query's period starts earlier. */
+export const findCoveredSince = (data: unknown): string | undefined => listResponses(data)[0]?.coveredSince
 
-/** Removes `coverageGaps` from a response if they are all brief restarts, which must not look like an incident. */
-export const ignoreBriefRestarts = async (response: Response): Promise<Response> => {
-  const { headers, ok } = response
-  const areAllBrief = headers.has('Ledger-Coverage-Gaps') && headers.get('Ledger-Coverage-Gaps') === headers.get('Ledger-Brief-Restarts')
+/** Returns a query's period, if callbacks may have been missed in it. */
+export const findGapPeriod = (data: unknown): GapPeriod | undefined => listResponses(data)[0]?.gapPeriod
+
+/** Copies the period of a response's gaps from its headers into its body, unless the gaps are all brief restarts. */
+export const addGapPeriod = async (response: Response): Promise<Response> => {
+  const { headers, ok, url } = response
+  const hasNotableGaps = Number(headers.get('Ledger-Coverage-Gaps')) > Number(headers.get('Ledger-Brief-Restarts'))
   const isJson = ok && headers.get('Content-Type')?.startsWith('application/json')
-  return areAllBrief && isJson ? new Response(JSON.stringify({ ...(await response.json()), coverageGaps: undefined }), response) : response
+  if (!hasNotableGaps || !isJson) {
+    return response
+  }
+  const [from, to] = (headers.get('Ledger-Coverage-Period') ?? '../..').split('/').map((time) => (time === '..' ? undefined : time))
+  const gapPeriod: GapPeriod = { from, to, at: new URL(url).searchParams.get('at') ?? undefined }
+  return new Response(JSON.stringify({ ...(await response.json()), gapPeriod }), response)
 }
 
 /** Returns the `total` of a list that was requested with `count=true`, or undefined unless that total is exact. */

@@ -79,7 +79,7 @@ interface BroadcastsTableProps {
 
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsTableProps) => {
-  const { broadcasts: texts, rooms, trail, fields, duration, onAir } = useUiStrings()
+  const { broadcasts: texts, rooms, trail, fields, duration, onAir, coverage } = useUiStrings()
   const { owner } = selection
   const zone = useTimeZoneName()
   const [{ sort }] = useFilters()
@@ -149,7 +149,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
       className: 'number time',
       sort: '-seconds',
       cell: (broadcast) => {
-        const { status, seconds, secondsAtLeast, includesIdleTime } = broadcast
+        const { status, seconds, secondsAtLeast, includesIdleTime, overlapsGap } = broadcast
         const counted = secondsInSelection(broadcast, selection)
         const isLowerBound = status === 'ended' && seconds === null
         const isPartlyCounted = status === 'ended' && Math.round(secondsAtLeast) !== Math.round(counted)
@@ -158,6 +158,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
           <>
             <Quantity value={counted} isLowerBound={isLowerBound} isDuration />
             {isPartlyCounted && <span className="line quiet">{texts.ofTotal(isLowerBound ? `${texts.atLeast} ${length}` : length)}</span>}
+            {overlapsGap && <span className="line unsure range">{coverage.overlapsGap}</span>}
             {includesIdleTime && (
               <span className="line quiet" title={texts.openTimeNote}>
                 {texts.includesIdleTime}

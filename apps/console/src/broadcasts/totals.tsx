@@ -120,6 +120,7 @@ const summedFields = [
   'uncertain',
   'stillOpen',
   'withOnAirWarnings',
+  'withGaps',
 ] as const
 
 type Row = Totals & { readonly isTotal?: boolean }
@@ -147,7 +148,7 @@ const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}
 /** A table of totals with a grand total row. */
 export const TotalsTable = (props: TotalsTableProps) => {
   const { label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint, isByOwner, pageSize = 10 } = props
-  const { broadcasts: texts, fields, onAir } = useUiStrings()
+  const { broadcasts: texts, fields, onAir, coverage } = useUiStrings()
   const totalRow = isComplete && totals.length > 1 ? computeGrandTotal(totals) : undefined
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
@@ -174,8 +175,9 @@ export const TotalsTable = (props: TotalsTableProps) => {
       title: texts.duration,
       sort: '-seconds',
       className: 'number time',
-      cell: ({ seconds, uncertain, stillOpen }) => (
+      cell: ({ seconds, uncertain, stillOpen, withGaps }) => (
         <>
+          {Boolean(withGaps) && <Caveat text={coverage.withGaps} />}
           {Boolean(stillOpen) && <Caveat icon={Radio} text={texts.stillOpen} />}
           <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />
         </>
@@ -220,7 +222,7 @@ interface KeyFiguresProps {
 
 /** The key figures of a period. */
 export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => {
-  const { broadcasts: texts, fields, onAir } = useUiStrings()
+  const { broadcasts: texts, fields, onAir, coverage } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
   return (
     <>
@@ -240,6 +242,12 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
           <li>
             <Radio />
             {texts.stillOpen}
+          </li>
+        )}
+        {Boolean(totals.withGaps) && (
+          <li>
+            <TriangleAlert />
+            {coverage.withGaps}
           </li>
         )}
         {Boolean(totals.withOnAirWarnings) && (

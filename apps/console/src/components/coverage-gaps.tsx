@@ -1,6 +1,4 @@
-import { api } from '../api/client.js'
-import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
-import { useHasScope } from '../api/session.js'
+import { useCoverageGaps } from '../api/coverage.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 /** The times at the left and right edge of a chart, in RFC 3339 format. */
@@ -18,19 +16,12 @@ interface GapBand {
 
 /** Returns the coverage gaps of a chart's period, without brief restarts. */
 export const useGapBands = (period: ChartPeriod): readonly GapBand[] => {
-  const hasScope = useHasScope()
   const formatTime = useTimeFormat()
   // The request has no end, because the end of a live chart moves with each render.
-  const query = api.useInfiniteQuery(
-    'get',
-    '/v1/coverage',
-    { params: { query: { from: period.from, briefRestarts: false, limit: 500 } } },
-    { ...paginationOptions, enabled: hasScope('rooms:read') || hasScope('audit:read'), refetchInterval: 60_000 },
-  )
-  useLoadEveryPage(query)
+  const { query, gaps } = useCoverageGaps({ from: period.from })
   const [start, end] = [Date.parse(period.from), Date.parse(period.to)]
   const toPercent = (at: string): number => Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / Math.max(1, end - start)))
-  return (query.data ? flattenPages(query.data) : [])
+  return gaps
     .filter((gap) => Date.parse(gap.from) < end)
     .map(({ from, to, cause }) => {
       const until = to ?? new Date(query.dataUpdatedAt).toISOString()

@@ -1,8 +1,9 @@
 import { notifyManager, type Query } from '@tanstack/react-query'
 import { useEffect, useSyncExternalStore } from 'react'
 import { isNotCaughtUp, queryClient, toProblem } from '../api/client.js'
-import { countGapSeconds, countInboxBacklog, findExpiredBefore, hasIndexLag } from '../api/completeness.js'
+import { countInboxBacklog, findCoveredSince, findExpiredBefore, findGapPeriod, hasIndexLag, type GapPeriod } from '../api/completeness.js'
 import { Button, Notice, TextLines } from '../components/page.js'
+import { GapSummary } from '../coverage/gap-summary.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 const retryIntervalMs = 3_000
@@ -21,9 +22,17 @@ const isIncomplete = (query: Query): boolean => isIndexBehind(query) || countInb
 const isPageBehind = (): boolean => listPageQueries().some(isIndexBehind)
 const findBacklog = (): number => Math.max(0, ...listPageQueries().map(getResponse).map(countInboxBacklog))
 const findCutoff = (): string | undefined => listPageQueries().map(getResponse).map(findExpiredBefore).find(Boolean)
-/** A query about the present has no period, so its response counts every gap in the ledger. Such a query sets `skipsGaps`. */
-const findGapSeconds = (): number =>
-  Math.max(0, ...listPageQueries().map(({ meta, state }) => (meta?.['skipsGaps'] ? 0 : countGapSeconds(state.data))))
+const findCoverageStart = (): string | undefined => listPageQueries().map(getResponse).map(findCoveredSince).find(Boolean)
+
+/**
+ * The periods of a page's queries end together, so the earliest start covers them all. A query sets `skipsGaps` if its period is longer than
+ * what the page shows. For example, a list of live broadcasts has no period, so its response counts every gap in the ledger.
+ */
+const findWidestGapPeriod = (): GapPeriod | undefined =>
+  listPageQueries()
+    .filter(({ meta }) => !meta?.['skipsGaps'])
+    .flatMap(({ state }) => findGapPeriod(state.data) ?? [])
+    .toSorted((a, b) => (a.from ?? '').localeCompare(b.from ?? ''))[0]
 
 /** The access log records audit requests as the user's own, so only the user repeats them. */
 const needsAutomaticRetry = (query: Query): boolean => isIncomplete(query) && !String(query.queryKey[1]).startsWith('/v1/audit/')
@@ -33,11 +42,12 @@ const refetch = (predicate: (query: Query) => boolean): void =>
 
 /** Says in one notice why the page may be incomplete. It observes the query cache, so a page needs no code of its own for this. */
 export const CompletenessNotices = () => {
-  const { completeness: texts, states, duration } = useUiStrings()
+  const { completeness: texts, states, coverage } = useUiStrings()
   const formatTime = useTimeFormat()
   const isBehind = useSyncExternalStore(subscribe, isPageBehind)
   const backlog = useSyncExternalStore(subscribe, findBacklog)
-  const gapSeconds = useSyncExternalStore(subscribe, findGapSeconds)
+  const gapPeriod = useSyncExternalStore(subscribe, findWidestGapPeriod)
+  const coveredSince = useSyncExternalStore(subscribe, findCoverageStart)
   const cutoff = useSyncExternalStore(subscribe, findCutoff)
   useEffect(() => {
     const timer = setInterval(() => refetch(needsAutomaticRetry), retryIntervalMs)
@@ -46,16 +56,18 @@ export const CompletenessNotices = () => {
   const reasons = [
     isBehind && texts.indexBehindDetail,
     backlog > 0 && texts.backlog(backlog),
-    gapSeconds > 0 && texts.gaps(duration(gapSeconds)),
     cutoff !== undefined && texts.expired(formatTime(cutoff)),
   ].filter((reason) => reason !== false)
-  if (reasons.length === 0) {
-    return null
-  }
   return (
-    <Notice {...(isBehind && { role: 'alert' })} tone="info" title={isBehind ? texts.indexBehind : texts.title}>
-      <TextLines lines={reasons} />
-      {(isBehind || backlog > 0) && <Button label={states.retry} onClick={() => refetch(isIncomplete)} />}
-    </Notice>
+    <>
+      {(reasons.length > 0 || gapPeriod) && (
+        <Notice {...(isBehind && { role: 'alert' })} tone="info" title={isBehind ? texts.indexBehind : texts.title}>
+          <TextLines lines={reasons} />
+          {gapPeriod && <GapSummary period={gapPeriod} />}
+          {(isBehind || backlog > 0) && <Button label={states.retry} onClick={() => refetch(isIncomplete)} />}
+        </Notice>
+      )}
+      {coveredSince && <p className="quiet small">{coverage.coveredSince(formatTime(coveredSince))}</p>}
+    </>
   )
 }

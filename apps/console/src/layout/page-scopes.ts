@@ -4,6 +4,7 @@ import { menuPages } from './navigation.js'
 const scopesByPath: Readonly<Record<string, readonly Scope[]>> = {
   ...Object.fromEntries(menuPages.map(({ name, scope }) => [`/${name}`, [scope]])),
   '/accounts': ['rooms:read'],
+  '/coverage': ['rooms:read', 'audit:read'],
   '/events': ['audit:read'],
   '/audit/legal-holds': ['audit:read', 'audit:hold', 'admin'],
   '/audit/erasures': ['audit:read', 'admin'],

@@ -22,9 +22,14 @@ type Owner = Schemas['OwnersItem']
 
 /** Fetches a room's full owner trail. The `at` filter is not applied, so that past owners still show their end times. */
 export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
-  const { knownAt } = usePointInTimeParams()
+  const { at, knownAt } = usePointInTimeParams()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/rooms/{roomId}/owners',
+    { params },
+    { ...livePaginationOptions, meta: { skipsGaps: at !== undefined } },
+  )
   useLoadEveryPage(query)
   return query
 }

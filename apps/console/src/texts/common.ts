@@ -34,10 +34,6 @@ export const commonTexts = {
       `${count} ${count === 1 ? 'callback is' : 'callbacks are'} waiting in the inbox, and not included yet.`,
       `有 ${count} 个回调在收件箱中等待，尚未计入。`,
     ],
-    gaps: (duration: string) => [
-      `For ${duration} of this period, the ledger may have missed callbacks.`,
-      `这段时间中有 ${duration}，账本可能漏收了回调。`,
-    ],
     gapLegend: ['Shaded: callbacks may have been missed', '阴影：可能漏收了回调'],
     indexBehind: ['The index is catching up, so results are incomplete', '索引正在更新，结果尚不完整'],
     indexBehindDetail: [

@@ -3,6 +3,7 @@ import { auditTexts } from './audit.js'
 import { broadcastsPageTexts } from './broadcasts.js'
 import { callbacksPageTexts } from './callbacks.js'
 import { commonTexts } from './common.js'
+import { coverageTexts } from './coverage.js'
 import { eventsPageTexts } from './events.js'
 import { feedTexts } from './feed.js'
 import { healthTexts } from './health.js'
@@ -24,6 +25,7 @@ const translations = {
   ...broadcastsPageTexts,
   ...callbacksPageTexts,
   ...commonTexts,
+  ...coverageTexts,
   ...eventsPageTexts,
   ...feedTexts,
   ...healthTexts,

@@ -9,7 +9,11 @@ import { readQueryTime, type CompletenessRules, type RawQuery } from './route-ru
 interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps' | 'coveredSince'> {
   /** How many of the gaps are not worth mentioning to a person. */
   readonly negligibleGaps?: number
+  /** The period whose gaps were counted, as an ISO 8601 interval. */
+  readonly interval?: string
 }
+
+const formatIntervalEnd = (time: number): string => (Number.isFinite(time) ? new Date(time).toISOString() : '..')
 
 export interface CoverageMarkDeps {
   readonly coverage: Coverage
@@ -28,7 +32,8 @@ export const findCoverageMarks = async (
   }
   const query = request.query as RawQuery
   const [from, to, requestedAt] = ['from', 'to', 'at'].map((name) => readQueryTime(query, name))
-  const at = requestedAt ?? now()
+  const requestTime = now()
+  const at = requestedAt ?? requestTime
   const { since } = coverage
   const coveredSince = since !== null && (from ?? requestedAt ?? since) < since ? since : undefined
   let period: TimeSpan = toTimeSpan({ from, to })
@@ -53,5 +58,6 @@ export const findCoverageMarks = async (
     coveredSince,
     coverageGaps: { count: gaps.length, seconds, briefRestarts: gaps.filter(isBriefRestart).length },
     negligibleGaps: gaps.length - selectNotableGaps(gaps, Date.parse(at)).length,
+    interval: [period.from, period.to > Date.parse(requestTime) ? Infinity : period.to].map(formatIntervalEnd).join('/'),
   }
 }

@@ -52,7 +52,7 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     const isPoll = readQueryTime(query, 'recordedSince') !== null
     const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
-    const { coverageGaps, coveredSince, negligibleGaps } = await findCoverageMarks(request, rules, deps)
+    const { coverageGaps, coveredSince, negligibleGaps, interval } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({
       indexLag: read.getLag(),
       expiredBefore: findExpiredBefore(request, reply),
@@ -64,6 +64,7 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     setExposedHeader(reply, expiredBeforeHeader, findExpiredBefore(request, reply))
     setExposedHeader(reply, 'Ledger-Coverage-Gaps', coverageGaps?.count.toString())
     setExposedHeader(reply, 'Ledger-Brief-Restarts', negligibleGaps?.toString())
+    setExposedHeader(reply, 'Ledger-Coverage-Period', interval)
     setExposedHeader(reply, 'Ledger-Covered-Since', coveredSince)
   }
 

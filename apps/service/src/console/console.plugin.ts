@@ -23,6 +23,7 @@ const pagePaths = [
   '/health',
   '/health/production',
   '/accounts/*',
+  '/coverage',
   '/keys',
   '/events/*',
 ]

@@ -1,0 +1,43 @@
+import type { CoverageCause } from '#room'
+import { formatNumber } from './format.js'
+
+export const coverageTexts = {
+  coverage: {
+    title: ['Coverage gaps', '记录缺口'],
+    description: [
+      'When the ledger may have missed callbacks. It cannot see every loss at the vendor or in the network.',
+      '账本可能漏收了回调的时段。账本无法发现服务商处或网络中的每一次丢失。',
+    ],
+    empty: ['No gaps are known.', '没有已知的缺口。'],
+    length: ['Length', '时长'],
+    showAllTime: ['Include other periods', '包含其他时段'],
+    mayHaveMissed: ['The ledger may have missed callbacks.', '账本可能漏收了回调。'],
+    mayHaveMissedFor: (duration: string) => [
+      `For ${duration}, the ledger may have missed callbacks.`,
+      `账本有 ${duration}可能漏收了回调。`,
+    ],
+    gap: (from: string, to: string | null, cause: string) => [
+      `${cause}: ${to ? `${from} – ${to}` : `since ${from}`}`,
+      `${cause}：${from} ${to ? `至 ${to}` : '至今'}`,
+    ],
+    causes: {
+      'not-running': ['The service was not running', '服务未运行'],
+      'not-arriving': ['Callbacks were not arriving', '回调未能送达'],
+      declared: ['An administrator declared an outage', '管理员登记了故障'],
+      rejecting: ['The service was rejecting callbacks', '服务拒收了回调'],
+      restored: ['A restore from a backup lost this period', '从备份恢复时丢失了记录'],
+      'instance-silent': ['An instance stopped reporting', '有实例停止了上报'],
+    } satisfies Record<CoverageCause, string[]>,
+    viewGaps: ['View gaps', '查看缺口'],
+    viewAllGaps: (count: number) => [`View all ${formatNumber(count)} gaps`, `查看全部 ${formatNumber(count)} 处缺口`],
+    coveredSince: (since: string) => [
+      `The ledger’s coverage begins on ${since}. Earlier history appears only as far as it was recorded or imported.`,
+      `账本的连续记录始于 ${since}。更早的历史只包含已记录或已导入的部分。`,
+    ],
+    overlapsGap: ['Overlaps a gap', '与记录缺口重叠'],
+    withGaps: [
+      'Includes a broadcast that overlaps a gap in the record, so the figures may be wrong',
+      '包含与记录缺口重叠的直播，数字可能不准确',
+    ],
+  },
+}
