@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 interface Interval {
   readonly since: string | null
@@ -30,7 +30,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     const lookUpOwner = async (at: string, room = roomId) => {
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsoleAs('investigator', setup, '/audit')
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
       await form.getByLabel('Room').fill(room)
       await form.getByLabel('Date and time').fill(at)
@@ -80,7 +80,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('offers the files for verifying an export offline', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
+      const page = await openConsoleAs('auditor', setup, '/audit/integrity')
       const integrity = page.getByRole('region', { name: 'Verify without this service' })
       await integrity.getByText('Separate files').click()
       const files = { 'Download key': 'key.txt', 'Download checkpoint': 'checkpoint.txt', 'Download verifier': 'verify.html' }
@@ -107,7 +107,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit/anomalies')
+      const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
       await page.getByLabel('Type').selectOption('Gap in the owner trail')
       await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
@@ -119,14 +119,14 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
 
     it('shows an ownership gap in the owner trail and the history, with the actor marked as not reported', async () => {
       const [{ roomId }] = (await setup.world.api('get', '/v1/audit/anomalies?kind=owner-gap')).body.items
-      const page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
+      const page = await openConsoleAs('analyst', setup, `/rooms/${roomId}`)
       const gapRow = page.getByRole('table', { name: 'Owner trail' }).getByRole('row').filter({ hasText: 'Gap' })
       expect(await gapRow.textContent()).toMatch(/^ben.*Not reportedGapInferred/)
       await page.getByRole('table', { name: 'History' }).getByText('ben owned the room in between').waitFor()
     })
 
     it.each(['?kind=owner-gap', '#anomalies'])('opens the anomalies for the URL /audit%s', async (suffix) => {
-      const page = await openConsole(setup.browser, setup.world, '/keys')
+      const page = await openConsoleAs('auditor', setup, '/keys')
       await page.goto(`${setup.world.url}/audit${suffix}`)
       await page.getByText('The owner changed from anna to ben, but the vendor did not report the change.').waitFor()
       expect(page.url()).toBe(`${setup.world.url}/audit/anomalies${suffix.replace('#anomalies', '')}`)
@@ -139,7 +139,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       const change = { RoomId: 'handed', Operator_Account: 'mallory', OriginalOwner_Account: 'ben', CurrentOwner_Account: 'eve' }
       await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: Date.now() + 1, ...change }).expect(200)
       await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 2)
-      const page = await openConsole(setup.browser, setup.world, '/audit/anomalies?roomId=handed')
+      const page = await openConsoleAs('auditor', setup, '/audit/anomalies?roomId=handed')
       await page.getByText('mallory made eve the owner. This was their first action in this room.').waitFor()
       const handover = page.getByText('anna handed their own room over to ben.')
       expect(await handover.count()).toBe(0)
@@ -152,7 +152,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('adds one review note to several anomalies, and then clears the inbox and the menu badge', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/rooms')
+      const page = await openConsoleAs('investigator', setup, '/rooms')
       await page.getByTitle(/^\d+ anomal(y|ies) to review$/).waitFor()
       await page.getByRole('link', { name: /to review$/ }).click()
       await page.getByRole('checkbox', { name: /^Select all \d+$/ }).check()
@@ -206,7 +206,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       const lookups = [...allLookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
       expect(lookups).toHaveLength(20)
       let reportCount = 0
-      const page = await openConsole(setup.browser, world, '/audit')
+      const page = await openConsoleAs('investigator', setup, '/audit')
       const errors: string[] = []
       page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
@@ -230,7 +230,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('asks the user to disambiguate a time in the repeated hour at the end of daylight saving time', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsoleAs('auditor', setup, '/audit')
       const chromium = await page.context().newCDPSession(page)
       await chromium.send('Emulation.setTimezoneOverride', { timezoneId: 'Europe/Berlin' })
       await page.evaluate(() => localStorage.setItem('preferences', '{"language":"en","zone":"local"}'))
@@ -268,7 +268,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
 
     it('verifies a genuine export and reports a forged copy as altered', async () => {
       const { genuine, forged } = await writeExports()
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsoleAs('auditor', setup, '/audit')
       await page.getByLabel('Export to verify').setInputFiles(genuine)
       await page.getByText(/^Verified/).waitFor()
       await page.getByLabel('Export to verify').setInputFiles(forged)
@@ -298,14 +298,14 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('reports on a second visit that the ledger is consistent with the saved checkpoint', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
+      const page = await openConsoleAs('auditor', setup, '/audit/integrity')
       await page.getByText(/events? and was signed on/).waitFor()
       await page.reload()
       await page.getByText('consistent with the checkpoint from').waitFor()
     })
 
     it('lists owner lookups in the access log and hides the requests that the page makes automatically', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit/access-log')
+      const page = await openConsoleAs('auditor', setup, '/audit/access-log')
       const log = page.getByRole('region', { name: 'Access log' })
       await log.getByRole('button', { name: 'Show' }).click()
       await log.getByRole('row').getByText('/v1/audit/owner').first().waitFor()

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
 import { readCodeBlock, startExternalProgram } from '../support/documented-programs.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 type CsvRow = Readonly<Record<string, string>>
 type Grouping = 'owner' | 'room' | 'day'
@@ -178,7 +178,7 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
   }
 
   beforeAll(async () => {
-    const { world, browser } = setup
+    const { world } = setup
     await world
       .api('post', '/v1/callbacks/import')
       .send({ lines: withUnreliableDelivery(createDemoCallbacks(now)) })
@@ -195,7 +195,7 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
     await startExternalProgram('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
     execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
 
-    page = await openConsole(browser, world, '/broadcasts')
+    page = await openConsoleAs('analyst', setup, '/broadcasts')
     await page.getByText('Show as table').click()
     // Tables render only the visible rows, so make the viewport tall enough for all of them.
     await page.setViewportSize({ width: 1440, height: 4000 })

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const hourMs = 3_600_000
 
@@ -23,7 +23,7 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
     const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
-      const { world, browser } = setup
+      const { world } = setup
       const now = Date.now()
       await world.api('post', '/v1/callbacks/import').send({ lines: createDemoCallbacks(now) })
       // The first broadcast's destroy callback is lost. Its last event is an update one hour after the start.
@@ -50,7 +50,7 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
         async () => (await world.api('get', '/v1/broadcasts?owner=emil&status=ended')).body.items,
         (items) => items?.length === 2,
       )
-      page = await openConsole(browser, world)
+      page = await openConsoleAs('developer', setup)
     })
 
     it('shows the same total in every table and never displays an unknown value as 0', async () => {

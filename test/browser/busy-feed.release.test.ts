@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const eventCount = 300
 const startedAt = Date.now() - 3_600_000
@@ -18,7 +18,7 @@ withRequiredPrograms(['chromium'], 'the console with a busy feed', () => {
       const vendor = createCallbackClient(setup.world.url, 1)
       const firstIndex = path === '/rooms' ? 0 : eventCount
       await vendor.send(buildLoadCallback(1, firstIndex, startedAt).body)
-      const page = await openConsole(setup.browser, setup.world, path)
+      const page = await openConsoleAs('developer', setup, path)
       await page
         .getByRole('link', { name: `owner-${firstIndex}`, exact: true })
         .first()

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'console dialogs', () => {
   describe('a console dialog', () => {
@@ -20,7 +20,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
         .waitFor()
 
     it('focuses its first field when it opens, and returns the focus to the button when the user presses Escape', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
+      const page = await openConsoleAs('support', setup, '/rooms/asked')
       await button(page, 'Change owner').press('Enter')
       await expectFocus(page, 'New owner')
       await page.keyboard.press('Escape')
@@ -31,7 +31,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
     it('suggests accounts and rooms for a partial owner name, and opens a suggestion with the keyboard', async () => {
       const search = async () => (await setup.world.api('get', '/v1/search?q=nn')).body.rooms
       await eventually(search, (rooms) => rooms.length === 1)
-      const page = await openConsole(setup.browser, setup.world, '/operations')
+      const page = await openConsoleAs('analyst', setup, '/operations')
       await page.getByRole('heading', { name: 'Operations', level: 1 }).waitFor()
       await page.keyboard.press('/')
       await page.keyboard.type('nn')
@@ -48,7 +48,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
     })
 
     it('suggests known accounts as the new owner and warns about an unknown one', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
+      const page = await openConsoleAs('support', setup, '/rooms/asked')
       await button(page, 'Change owner').click()
       await page.getByLabel('New owner').fill('ann')
       await page.getByText('ann has never owned a room in this ledger.').waitFor()
@@ -60,7 +60,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
 
     it('requires confirmation if the room changed while the dialog was open', async () => {
       const { changeOwner, getRoom } = createRoomSteps(setup.world)
-      const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
+      const page = await openConsoleAs('support', setup, '/rooms/asked')
       await button(page, 'Change owner').click()
       await page.getByLabel('New owner').fill('carla')
       await changeOwner('asked', 'ben').set('Prefer', 'wait=10').expect(200)
@@ -78,7 +78,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
     })
 
     it('reports a lost connection and runs the command only once when it is resubmitted', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
+      const page = await openConsoleAs('support', setup, '/rooms/asked')
       await button(page, 'Change owner').click()
       await page.getByLabel('New owner').fill('dora')
       // The service receives the command, but the response is lost.
@@ -108,7 +108,7 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
       await setFaults({ drop: 1 })
       await actAtVendor('dissolve', 'shift-3', { account: 'tired' })
       await setFaults()
-      const page = await openConsole(setup.browser, setup.world, '/accounts/tired')
+      const page = await openConsoleAs('support', setup, '/accounts/tired')
       const ownedRooms = page.getByRole('region', { name: 'Rooms owned now' })
       await ownedRooms.getByRole('checkbox', { name: 'shift-3' }).waitFor()
       await button(page, 'Select all').click()

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 /** More entries than fit in one API page. */
 const entryCount = 600
@@ -19,7 +19,7 @@ withRequiredPrograms(['chromium'], 'a room with a long history', () => {
         await vendor.send(buildLoadCallback(1, n, startedAt).body)
       }
       await vendor.close()
-      page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
+      page = await openConsoleAs('analyst', setup, `/rooms/${roomId}`)
     })
 
     const table = (name: string) => page.getByRole('table', { name })

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
 import { eventually } from '../support/world.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'missing rooms on the Health page', () => {
   describe('the Health page, when rooms are missing at the vendor', () => {
     const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
     it('asks for confirmation before marking 60 missing rooms as destroyed, shows progress, and warns about missing callbacks', async () => {
-      const { world, browser } = setup
+      const { world } = setup
       const { actAtVendor, setFaults } = createRoomSteps(world)
       const rooms = Array.from({ length: 60 }, (_, n) => `gone-${n}`)
       const countActive = async (): Promise<number> => (await world.api('get', '/v1/rooms?status=active&limit=500')).body.items.length
@@ -23,7 +23,7 @@ withRequiredPrograms(['chromium'], 'missing rooms on the Health page', () => {
       }
       await world.restart({ RECONCILE_RATE: '1' })
 
-      const page = await openConsole(browser, world, '/health')
+      const page = await openConsoleAs('operator', setup, '/health')
       await page.getByRole('heading', { name: 'Were these 60 rooms destroyed?' }).waitFor()
       expect(await countActive()).toBe(rooms.length)
       await expectAccessible(page)

@@ -9,7 +9,7 @@ import {
   buildSeatsCallback,
   sendCallbacks,
 } from '../support/on-air-steps.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const today = Date.now() - (Date.now() % 86_400_000)
 const midnight = today - 3 * 86_400_000
@@ -44,7 +44,7 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
         buildCreateCallback('no-seats', 'carl', atMinute(200)),
         buildDestroyCallback('no-seats', atMinute(245)),
       )
-      page = await openConsole(setup.browser, setup.world)
+      page = await openConsoleAs('analyst', setup)
     })
 
     it('shows a timeline of who was on air in the selected broadcast, and marks an uncertain end time', async () => {

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { eventually } from '../support/eventually.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => {
   describe('the console', () => {
@@ -52,7 +52,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
     })
 
     it('opens the feed with recent events, and buffers new events while the feed is paused', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
+      const page = await openConsoleAs('developer', setup, '/feed?types=OwnerChanged')
       await page.getByText('A check with the vendor found that carla had become the owner.').waitFor()
       await page.getByRole('button', { name: 'Pause' }).click()
       await createRoomSteps(setup.world).actAtVendor('transferOwner', 'stage', { account: 'carla', newOwner: 'emil' })
@@ -79,7 +79,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
     })
 
     it('names the requester of a command in the feed, and emphasizes the names', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
+      const page = await openConsoleAs('developer', setup, '/feed?types=OwnerChanged')
       const summary = page.getByText('all changed the owner from anna to ben.')
       await summary.waitFor()
       expect(await summary.locator('strong').allTextContents()).toEqual(['all', 'anna', 'ben'])
@@ -87,7 +87,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
 
     it('shows an event with a summary, links to its room and operation, and its JSON on request', async () => {
       const [event] = (await setup.world.api('get', '/v1/events?types=OwnerChanged')).body.events
-      const page = await openConsole(setup.browser, setup.world, `/events/${event.id}`)
+      const page = await openConsoleAs('investigator', setup, `/events/${event.id}`)
       await page.getByRole('heading', { name: 'Owner changed', level: 1 }).waitFor()
       const { requestedBy } = (await setup.world.api('get', `/v1/operations/${event.operationid}`)).body
       await page.getByText(`${requestedBy.id} changed the owner from anna to ben.`).waitFor()

@@ -5,7 +5,7 @@ import { pauseRetention } from '#ledger'
 import { openSqliteEventStore } from '#store/sqlite'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'personal data in the console', () => {
   describe('the console, when handling personal data', () => {
@@ -19,13 +19,13 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
     })
 
     const openDialog = async (account: string) => {
-      const page = await openConsole(setup.browser, setup.world, `/accounts/${account}`)
+      const page = await openConsoleAs('operator', setup, `/accounts/${account}`)
       await page.getByRole('button', { name: 'Erase this account' }).click()
       return { page, dialog: page.getByRole('dialog', { name: `Erase ${account}` }) }
     }
 
     it('downloads every event about an account', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/accounts/frank')
+      const page = await openConsoleAs('investigator', setup, '/accounts/frank')
       const [download] = await Promise.all([
         page.waitForEvent('download'),
         page.getByRole('link', { name: 'Export all data (NDJSON)' }).click(),
@@ -44,7 +44,7 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
     })
 
     it('blocks an erasure with a legal hold until the hold is released', async () => {
-      const holdsPage = await openConsole(setup.browser, setup.world, '/audit/legal-holds')
+      const holdsPage = await openConsoleAs('counsel', setup, '/audit/legal-holds')
       await holdsPage.getByRole('button', { name: 'Place hold' }).click()
       await holdsPage.getByLabel('Applies to').selectOption('Account')
       await holdsPage.getByRole('textbox', { name: 'Account' }).fill('frnak')
@@ -95,12 +95,12 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
     })
 
     it('says why retention is paused, and resumes it', async () => {
-      const { world, browser } = setup
+      const { world } = setup
       await world.restart({ RETENTION_DAYS: '30' }, async () => {
         const store = await openSqliteEventStore(join(world.directory, 'room-ledger.db'))
         await pauseRetention(store, 'restored', () => new Date().toISOString()).finally(() => store.close())
       })
-      const page = await openConsole(browser, world, '/health')
+      const page = await openConsoleAs('operator', setup, '/health')
       await page.getByText('A restore could not carry over the legal holds').waitFor()
       await expectAccessible(page)
       await page.getByRole('button', { name: 'Resume retention' }).click()
@@ -111,7 +111,7 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
 
     it('lists the erasure, and downloads a receipt that does not name the account', async () => {
       const [{ erasureId }] = (await setup.world.api('get', '/v1/erasures')).body.items
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsoleAs('auditor', setup, '/audit')
       await page.getByRole('link', { name: 'Erasures' }).click()
       await page.getByRole('button', { name: 'View receipt' }).click()
       const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download receipt' }).click()])

@@ -2,7 +2,7 @@ import type { Locator } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
   describe('the point-in-time view of a room with two ended broadcasts', () => {
@@ -20,7 +20,7 @@ withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
       await confirm(destroy('twice'))
     })
 
-    const open = (search = '') => openConsole(setup.browser, setup.world, `/rooms/twice${search}`)
+    const open = (search = '') => openConsoleAs('analyst', setup, `/rooms/twice${search}`)
     const getTimeBeforeEnd = () => new Date(Date.parse(endedAt) - 1).toISOString()
 
     it('names the last owner of the destroyed room', async () => {
@@ -68,7 +68,7 @@ withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
       await sendCallback('CreateRoom', 0, { RoomInfo: { RoomId: 'brief', Owner_Account: 'maya' } })
       await sendCallback('ChangeOwner', 60_000, { RoomId: 'brief', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'mallory' })
       await sendCallback('ChangeOwner', 61_000, { RoomId: 'brief', OriginalOwner_Account: 'mallory', CurrentOwner_Account: 'maya' })
-      const page = await openConsole(setup.browser, setup.world, '/rooms/brief')
+      const page = await openConsoleAs('analyst', setup, '/rooms/brief')
       const lane = page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').filter({ hasText: 'mallory' })
       await lane.getByText('1 s').waitFor()
       expect((await lane.locator('i').boundingBox())!.width).toBeGreaterThanOrEqual(6)
@@ -81,7 +81,7 @@ withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
       await actAtVendor('transferOwner', 'found', { newOwner: 'ben' })
       await reconcile('found').expect(200)
       await setFaults()
-      const page = await openConsole(setup.browser, setup.world, '/rooms/found')
+      const page = await openConsoleAs('analyst', setup, '/rooms/found')
       const change = page.getByRole('table', { name: 'History' }).getByRole('row', { name: 'Owner changed' })
       expect(await change.innerText()).toMatch(/between .+ and /)
       await page.close()
@@ -99,7 +99,7 @@ withRequiredPrograms(['chromium'], 'the point-in-time view', () => {
       await sendCallback('ChangeOwner', 20_000, { RoomId: 'handed', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'ana' })
       await rename(40_000, 'Second name')
       await rename(30_000, 'First name')
-      const page = await openConsole(setup.browser, setup.world, '/rooms/handed')
+      const page = await openConsoleAs('analyst', setup, '/rooms/handed')
       const lateChange = page
         .getByRole('table', { name: 'History' })
         .getByRole('listitem')

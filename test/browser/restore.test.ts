@@ -6,7 +6,7 @@ import { createAuditSteps } from '../support/audit-steps.js'
 import { findFreePort } from '../support/free-port.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, getSubmitButton, openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the console after a restore', () => {
   describe('the console after a restore', () => {
@@ -52,10 +52,10 @@ withRequiredPrograms(['chromium'], 'the console after a restore', () => {
     })
 
     it('sends a command for a room whose ETag has a generation', async () => {
-      const { world, browser } = setup
+      const { world } = setup
       await createRoomSteps(world).create('encore').set('Prefer', 'wait=10').expect(200)
       await world.api('get', '/v1/rooms/encore').expect('ETag', /\.g/)
-      const page = await openConsole(browser, world, '/rooms/encore')
+      const page = await openConsoleAs('support', setup, '/rooms/encore')
 
       await page.getByRole('button', { name: 'Change owner', exact: true }).click()
       await page.getByLabel('New owner').fill('carla')

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
+import { getSubmitButton, openConsoleAs, scopesByRole, setUpBrowserAndService, type Role } from './console.js'
 
-withRequiredPrograms(['chromium'], 'the console without the event feed', () => {
-  describe('the console of a user who cannot read the event feed', () => {
+withRequiredPrograms(['chromium'], 'console roles', () => {
+  describe('the console of a user with a narrow role', () => {
     const setup = setUpBrowserAndService()
     const create = (roomId: string) => createRoomSteps(setup.world).create(roomId).set('Prefer', 'wait=10').expect(200)
     const transfer = (roomId: string, owner: string) =>
@@ -13,7 +13,7 @@ withRequiredPrograms(['chromium'], 'the console without the event feed', () => {
     it.each([
       ['the room list', 'listed', '/rooms'],
       ["a room's page", 'watched', '/rooms/watched'],
-    ])('follows an owner change in %s', async (_, roomId, path) => {
+    ])('follows an owner change in %s without the event feed', async (_, roomId, path) => {
       await create(roomId)
       const page = await openConsoleAs('analyst', setup, path)
       const findOwner = (name: string) => page.getByRole('table').getByRole('link', { name, exact: true }).first()
@@ -22,6 +22,18 @@ withRequiredPrograms(['chromium'], 'the console without the event feed', () => {
       await transfer(roomId, 'ben')
 
       expect(await findOwner('ben').getAttribute('href')).toBe('/accounts/ben')
+    })
+
+    it.each(Object.keys(scopesByRole) as Role[])("opens every page in the %s's menu without a denied request", async (role) => {
+      const page = await openConsoleAs(role, setup)
+      const deniedUrls: string[] = []
+      page.on('response', (response) => response.status() === 403 && deniedUrls.push(response.url()))
+      for (const link of await page.locator('nav .page-link').all()) {
+        await link.click()
+        await page.getByRole('heading', { level: 1, name: await link.innerText() }).waitFor()
+        await page.locator('.loading').first().waitFor({ state: 'detached' })
+      }
+      expect(deniedUrls).toEqual([])
     })
 
     it('describes the current room after each conflict, without waiting for the next poll', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { isFullTestRun } from '../support/random-cases.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 import { createKeyboardDriver, mouseDriver, type InputDriver } from './input-drivers.js'
 
 withRequiredPrograms(['chromium'], 'room operations in the console', () => {
@@ -93,7 +93,7 @@ withRequiredPrograms(['chromium'], 'room operations in the console', () => {
     it("updates seven open tabs despite the browser's limit of six connections per host", async () => {
       const { create, changeOwner } = createRoomSteps(setup.world)
       await create('watched').set('Prefer', 'wait=10').expect(200)
-      const firstPage = await openConsole(setup.browser, setup.world, '/rooms/watched')
+      const firstPage = await openConsoleAs('developer', setup, '/rooms/watched')
       const otherPages = await Promise.all(Array.from({ length: 6 }, () => firstPage.context().newPage()))
       await Promise.all(otherPages.map((page) => page.goto(firstPage.url())))
       const pages = [firstPage, ...otherPages]

@@ -7,7 +7,7 @@ import { eventually } from '../support/eventually.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { startReceiver } from '../support/receiver.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService, type Role } from './console.js'
 import { createTimedDriver, type TimedDriver } from './input-drivers.js'
 
 const dayMs = 86_400_000
@@ -34,7 +34,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
     let totalSeconds = 0
 
     beforeAll(async () => {
-      const { world, browser } = setup
+      const { world } = setup
       receiver = await startReceiver()
       const lines = [
         ...createDemoCallbacks(now),
@@ -60,7 +60,6 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
       const headers = { Authorization: `Bearer ${world.secret}` }
       const response = await fetch(`${world.url}/v1/audit/export?roomId=open-stage`, { headers })
       await writeFile(join(world.directory, 'export.ndjson'), await response.text())
-      page = await openConsole(browser, world)
     })
     afterAll(async () => {
       await receiver.close()
@@ -80,8 +79,9 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
       await type('↓↓\n')
     }
 
-    const tasks: Readonly<Record<string, readonly [clicks: number, keys: number, (driver: TimedDriver) => Promise<unknown>]>> = {
+    const tasks: Readonly<Record<string, readonly [Role, clicks: number, keys: number, (driver: TimedDriver) => Promise<unknown>]>> = {
       "find a streamer's room": [
+        'analyst',
         0,
         8,
         async (driver) => {
@@ -90,6 +90,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       "change a room's owner": [
+        'support',
         1,
         23,
         async (driver) => {
@@ -102,6 +103,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'see why a command failed': [
+        'analyst',
         1,
         0,
         async ({ click, waitFor }) => {
@@ -110,6 +112,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'see whether callbacks arrive': [
+        'operator',
         1,
         0,
         async ({ click, waitFor }) => {
@@ -118,6 +121,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'count the rooms that an account owned last week': [
+        'analyst',
         1,
         6,
         async ({ click, type, waitFor }) => {
@@ -127,6 +131,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'find out who owned a room at a given time': [
+        'analyst',
         1,
         23,
         async ({ click, type, waitFor }) => {
@@ -137,6 +142,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'verify an export': [
+        'investigator',
         2,
         0,
         async ({ click, chooseFile, waitFor }) => {
@@ -146,6 +152,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'review an anomaly': [
+        'investigator',
         3,
         17,
         async ({ click, type }) => {
@@ -157,6 +164,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'create and test a webhook': [
+        'developer',
         3,
         34,
         async ({ click, type, waitFor }) => {
@@ -168,6 +176,7 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
         },
       ],
       'see whether the service is healthy': [
+        'operator',
         1,
         0,
         async ({ click, waitFor }) => {
@@ -178,15 +187,18 @@ withRequiredPrograms(['chromium'], 'common console tasks', () => {
       ],
     }
 
-    it.each(Object.entries(tasks))('needs the expected number of clicks and keystrokes to %s', async (name, [clicks, keys, perform]) => {
-      await page.goto(`${setup.world.url}/rooms`)
-      await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
-      const driver = createTimedDriver(page)
-      await perform(driver)
-      const { seconds, waited } = driver.getTotals()
-      totalSeconds += seconds + waited
-      report.push(`${(seconds + waited).toFixed(1).padStart(5)} s (${waited.toFixed(1)} s waiting for the page): ${name}`)
-      expect(driver.getTotals()).toMatchObject({ clicks, keys })
-    })
+    it.each(Object.entries(tasks))(
+      'needs the expected number of clicks and keystrokes to %s',
+      async (name, [role, clicks, keys, perform]) => {
+        page = await openConsoleAs(role, setup, '/rooms')
+        await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
+        const driver = createTimedDriver(page)
+        await perform(driver)
+        const { seconds, waited } = driver.getTotals()
+        totalSeconds += seconds + waited
+        report.push(`${(seconds + waited).toFixed(1).padStart(5)} s (${waited.toFixed(1)} s waiting for the page): ${name}`)
+        expect(driver.getTotals()).toMatchObject({ clicks, keys })
+      },
+    )
   })
 })

@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], "the console's time zone", () => {
   describe("the console's time zone, on a computer in Los Angeles", () => {
@@ -18,7 +18,7 @@ withRequiredPrograms(['chromium'], "the console's time zone", () => {
         buildCreateCallback('late', 'ben', Date.parse('2025-11-30T15:00Z')),
         buildDestroyCallback('late', Date.parse('2025-11-30T18:00Z')),
       )
-      page = await openConsole(setup.browser, setup.world, '/keys')
+      page = await openConsoleAs('analyst', setup, '/keys')
       const chromium = await page.context().newCDPSession(page)
       await chromium.send('Emulation.setTimezoneOverride', { timezoneId: 'America/Los_Angeles' })
     })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
-import { openConsole, setUpBrowserAndService } from './console.js'
+import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'page translation', () => {
   describe("the browser's page translation", () => {
@@ -9,7 +9,7 @@ withRequiredPrograms(['chromium'], 'page translation', () => {
 
     it('may not replace the text that the console updates later', async () => {
       await sendCallbacks(setup.world, buildCreateCallback('hall', 'anna', Date.now()))
-      const owner = (await openConsole(setup.browser, setup.world, '/rooms/hall')).getByText('anna').first()
+      const owner = (await openConsoleAs('analyst', setup, '/rooms/hall')).getByText('anna').first()
 
       expect(await owner.evaluate((element) => element.translate)).toBe(false)
     })
