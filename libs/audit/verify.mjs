@@ -253,6 +253,7 @@ var englishMessages = {
 	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
 	fingerprint: "Key fingerprint (SHA-256): {fingerprint}",
 	"compare-fingerprint": "Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.",
+	"title-scope": "What this file covers",
 	"all-rooms": "Rooms: all",
 	"one-room": "Room: {roomId}",
 	"one-account": "Only events about the account: {account}",
@@ -268,12 +269,16 @@ var englishMessages = {
 	"coverage-since": "Coverage is recorded since {time}.",
 	"stated-changes": "Changes that no callback reported come from the ledger's signed statement. To check one, ask for all events of its room.",
 	"title-caveats": "What may be missing",
-	"no-caveats": "Nothing that the ledger knows of. It could receive callbacks throughout this period.",
+	"no-caveats": "Nothing that the ledger knows of.",
+	"unrelated-gaps": "Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.",
+	"unrelated-restores": "Restores from a backup that concern other times: {count}. See the technical details.",
 	"selection-basis": "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
 	"caveats-basis": "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
 	expired: "Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.",
 	gap: "Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.",
 	"cause-not-running": "the ledger was not running",
+	"cause-not-arriving": "callbacks did not reach the ledger",
+	"cause-declared": "an administrator reported an outage",
 	"cause-rejecting": "the ledger rejected callbacks",
 	"cause-restored": "a restore from a backup lost this period",
 	"cause-instance-silent": "one of the ledger's instances stopped reporting",
@@ -290,6 +295,9 @@ var englishMessages = {
 	"title-owners": "Who owned the room",
 	"owner-period": "{owner}, from {start} until {end}.",
 	"owner-since": "{owner}, from {start}. This file shows no later change.",
+	"owner-in-gap": "{sentence} Callbacks may have been missed in this time, so there may have been other owners.",
+	"no-owner": "The ledger knows of no owner in the requested period.",
+	"stated-owners": "This section is the ledger's signed statement. To prove it, ask for all events of the room, without a period.",
 	"title-changes": "Owner changes: {count}",
 	"more-owner-changes": "… and {count} more. Add --all-owner-changes to list them all.",
 	"column-time": "Time",
@@ -1644,6 +1652,41 @@ var formatOwnerChangesCsv = (changes) => {
 	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
 	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
 };
+// libs/audit/src/export/verify/report/relevance.ts
+var overlapsPeriod = (gap, { from, to }) => (!from || gap.to === null || gap.to > from) && (!to || gap.from <= to);
+/** Returns the time in which a missed callback matters. For one room, that excludes the time before its creation and after its end. */
+var getRelevantPeriod = ({ filter, statement, ownerChanges }) => {
+	const { from = filter.from, to = filter.to } = statement.owners ?? ownerChanges?.trailPeriod ?? {};
+	return {
+		from,
+		to
+	};
+};
+var splitGaps = (verdict) => {
+	const period = getRelevantPeriod(verdict);
+	const gaps = verdict.statement.gaps ?? [];
+	return {
+		relevant: gaps.filter((gap) => overlapsPeriod(gap, period)),
+		unrelated: gaps.filter((gap) => !overlapsPeriod(gap, period))
+	};
+};
+/**
+* Returns the notes on restores that were acknowledged before the relevant period, or that lost only a later time. A restore without a gap
+* of its own may have lost anything, so it stays relevant.
+*/
+var listUnrelatedRestores = (verdict) => {
+	const from = getRelevantPeriod(verdict).from ?? "";
+	const { relevant, unrelated } = splitGaps(verdict);
+	if (relevant.some(({ cause }) => cause === "restored")) return [];
+	const laterLosses = unrelated.filter((gap) => gap.cause === "restored" && gap.from > from);
+	const restores = verdict.notes.filter(({ code }) => code === "restored" || code === "restored-without");
+	const times = restores.map(({ values }) => values["restore"].values["date"]);
+	const hasLaterLoss = (index) => laterLosses.some((loss) => overlapsPeriod(loss, {
+		from: times[index - 1],
+		to: times[index]
+	}));
+	return restores.filter((_, index) => times[index] < from || hasLaterLoss(index));
+};
 // libs/audit/src/export/verify/report/caveats.ts
 var proofNoteCodes = [
 	"filtered",
@@ -1653,6 +1696,8 @@ var proofNoteCodes = [
 ];
 var gapCauses = [
 	"not-running",
+	"not-arriving",
+	"declared",
 	"rejecting",
 	"restored",
 	"instance-silent"
@@ -1668,21 +1713,24 @@ var describeGap = ({ from, to, cause }, { say, formatTime }) => {
 	});
 };
 /** Lists every known reason why a verified export may not tell the whole story. */
-var listCaveats = ({ statement, filter, notes, ownerChanges }, wording) => {
+var listCaveats = (verdict, wording) => {
+	const { statement, filter, notes, ownerChanges } = verdict;
 	const { say, format, formatTime } = wording;
-	const { coverageSince, gaps = [], expiredBefore, createdAt, otherNotes } = statement;
+	const { coverageSince, expiredBefore, createdAt, otherNotes } = statement;
+	const gaps = splitGaps(verdict).relevant;
+	const unrelatedRestores = listUnrelatedRestores(verdict);
 	const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording));
 	if (expiredBefore !== void 0) caveats.unshift(say("expired", { time: formatTime(expiredBefore) }));
 	if (gaps.some(isBriefRestart)) caveats.push(say("brief-restarts", { count: gaps.filter(isBriefRestart).length }));
 	if (coverageSince === void 0) caveats.push(say("no-statement"));
-	else if ((filter.from ?? "") < coverageSince) caveats.push(say("before-coverage", { time: formatTime(coverageSince) }));
+	else if ((getRelevantPeriod(verdict).from ?? "") < coverageSince) caveats.push(say("before-coverage", { time: formatTime(coverageSince) }));
 	if (createdAt !== void 0 && createdAt < (filter.to ?? "")) caveats.push(say("period-not-over"));
 	const unreportedCount = ownerChanges?.changes?.filter(({ sinceWithin }) => sinceWithin).length;
 	if (unreportedCount) caveats.push(say("unreported-changes", { count: unreportedCount }));
 	if (ownerChanges?.limitation) caveats.push(format(ownerChanges.limitation));
 	return [
 		...caveats,
-		...notes.filter((note) => !isProofNote(note)).map(format),
+		...notes.filter((note) => !isProofNote(note) && !unrelatedRestores.includes(note)).map(format),
 		...otherNotes.map((note) => translateRoomNote(note, wording))
 	];
 };
@@ -1698,6 +1746,45 @@ var translateRoomNote = (note, { say, formatBounds }) => {
 			by
 		})
 	});
+};
+// libs/audit/src/export/verify/report/owners.ts
+/** Says who owned the room, with one item per ownership. Both lists are empty unless the export is of one room. */
+var describeOwners = (verdict, wording) => {
+	const { filter, statement, ownerChanges } = verdict;
+	const { say } = wording;
+	const ownerships = statement.owners?.items ?? ownerChanges?.owners.map((item) => ({
+		...item,
+		account: item.to
+	})) ?? [];
+	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap)) ?? [];
+	const items = ownerships.map((ownership) => describeOwnership(ownership, gaps, wording));
+	if (!statement.owners) return {
+		items,
+		paragraphs: []
+	};
+	return {
+		items,
+		paragraphs: [...ownerships.map(getLatestEnd).some((end) => end === void 0 || end > (filter.from ?? "")) ? [] : [say("no-owner")], say("stated-owners")]
+	};
+};
+var getLatestEnd = ({ until, untilWithin }) => until ?? untilWithin?.by;
+var describeOwnership = (ownership, gaps, { say, formatTime, formatBounds }) => {
+	const { account: owner, since, sinceWithin, until, untilWithin } = ownership;
+	const start = since === null ? say("some-time", { when: formatBounds(sinceWithin) }) : formatTime(since);
+	const end = untilWithin ? say("some-time", { when: formatBounds(untilWithin) }) : until && formatTime(until);
+	const sentence = end === null ? say("owner-since", {
+		owner,
+		start
+	}) : say("owner-period", {
+		owner,
+		start,
+		end
+	});
+	const period = {
+		from: since ?? sinceWithin.after,
+		to: getLatestEnd(ownership)
+	};
+	return gaps.some((gap) => overlapsPeriod(gap, period)) ? say("owner-in-gap", { sentence }) : sentence;
 };
 // libs/audit/src/export/verify/report/wording.ts
 var messageCatalogs = {
@@ -1774,6 +1861,7 @@ var messageCatalogs = {
 		"loss-elsewhere": "警告：账本丢失了其他流的事件，已停止签名。此导出截止于此前的最后一个检查点。",
 		fingerprint: "公钥指纹（SHA-256）：{fingerprint}",
 		"compare-fingerprint": "请将该指纹与您通过其他渠道获得的指纹进行比对。随导出文件附带的公钥本身不能证明任何事情。",
+		"title-scope": "此文件的范围",
 		"all-rooms": "房间：全部",
 		"one-room": "房间：{roomId}",
 		"one-account": "仅限与此账号有关的事件：{account}",
@@ -1789,12 +1877,16 @@ var messageCatalogs = {
 		"coverage-since": "运行情况自 {time} 起有记录。",
 		"stated-changes": "没有回调上报的变更来自账本的签名声明。如需核实，请索取相应房间的全部事件。",
 		"title-caveats": "可能缺失的内容",
-		"no-caveats": "账本未发现任何缺失，且在整个时段内都能接收回调。",
+		"no-caveats": "账本未发现任何缺失。",
+		"unrelated-gaps": "房间创建之前或结束之后另有 {count} 处缺口，其间只可能漏记同一房间 ID 的其他直播。详见技术细节。",
+		"unrelated-restores": "另有 {count} 次备份恢复，只涉及其他时间。详见技术细节。",
 		"selection-basis": "每个事件均已证明属实；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
 		"caveats-basis": "账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。",
 		expired: "{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。",
 		gap: "记录缺口：自 {from} 至 {to}，{cause}。其间的变更可能缺失。",
 		"cause-not-running": "账本未运行",
+		"cause-not-arriving": "回调未送达账本",
+		"cause-declared": "管理员申报了一次中断",
 		"cause-rejecting": "账本拒收了回调",
 		"cause-restored": "恢复备份时丢失了这段记录",
 		"cause-instance-silent": "账本的一个实例失去联系",
@@ -1811,6 +1903,9 @@ var messageCatalogs = {
 		"title-owners": "历任房主",
 		"owner-period": "{owner}：自 {start} 至 {end}。",
 		"owner-since": "{owner}：自 {start} 起，此文件中没有更晚的变更。",
+		"owner-in-gap": "{sentence}其间可能漏收回调，因此可能还有其他房主。",
+		"no-owner": "在所请求的时段内，账本没有任何房主的记录。",
+		"stated-owners": "本节来自账本的签名声明。如需证明，请索取该房间不限时段的全部事件。",
 		"title-changes": "房主变更：{count} 次",
 		"more-owner-changes": "……另有 {count} 项。加上 --all-owner-changes 可全部列出。",
 		"column-time": "时间",
@@ -1895,13 +1990,6 @@ var buildReport = (verdict, language, maxRows = Infinity) => {
 			}]
 		};
 	}
-	const caveats = listCaveats(verdict, wording);
-	const isSealedSelection = verdict.notes.some(({ code }) => code === "sealed");
-	const conclusion = [
-		caveats.length === 0 && say("no-caveats"),
-		isSealedSelection && say("selection-basis"),
-		say("caveats-basis")
-	];
 	return {
 		headline: say(filtered ? "verified-filtered" : "verified", {
 			events,
@@ -1909,22 +1997,19 @@ var buildReport = (verdict, language, maxRows = Infinity) => {
 			size: checkpoint.size
 		}),
 		sections: [
+			...buildOwnersSection(verdict, wording, maxRows),
 			{
 				kind: "scope",
+				title: say("title-scope"),
 				paragraphs: describeScope(verdict, wording)
 			},
-			{
-				kind: "caveats",
-				title: say("title-caveats"),
-				items: caveats,
-				paragraphs: conclusion.filter((line) => line !== false)
-			},
+			buildCaveatsSection(verdict, wording),
 			{
 				kind: "key",
 				title: say("title-key"),
 				paragraphs: [say("fingerprint", { fingerprint }), say("compare-fingerprint")]
 			},
-			...buildOwnerSections(verdict, wording, maxRows),
+			...buildChangesSection(verdict, wording, maxRows),
 			{
 				kind: "details",
 				title: say("title-details"),
@@ -1949,44 +2034,50 @@ var describeScope = ({ filter, statement, notes }, { say, format, formatTime, zo
 		comparison && format(comparison)
 	].filter((line) => line !== void 0);
 };
-var buildOwnerSections = ({ ownerChanges }, wording, maxRows) => {
+var describeOmitted = ({ length }, maxRows, { say }) => length > maxRows ? [say("more-owner-changes", { count: length - maxRows })] : [];
+var buildOwnersSection = (verdict, wording, maxRows) => {
+	const owners = describeOwners(verdict, wording);
+	const items = owners.items.slice(0, maxRows);
+	const paragraphs = [...describeOmitted(owners.items, maxRows, wording), ...owners.paragraphs];
+	return items.length + paragraphs.length > 0 ? [{
+		kind: "owners",
+		title: wording.say("title-owners"),
+		items,
+		paragraphs
+	}] : [];
+};
+var buildCaveatsSection = (verdict, wording) => {
 	const { say } = wording;
-	const { owners = [], changes } = ownerChanges ?? {};
-	const describeOmitted = ({ length }) => length > maxRows ? [say("more-owner-changes", { count: length - maxRows })] : [];
-	const sections = [];
-	if (changes) {
-		const table = changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : void 0;
-		sections.push({
-			kind: "changes",
-			title: say("title-changes", { count: changes.length }),
-			table,
-			paragraphs: describeOmitted(changes)
-		});
-	}
-	if (owners.length > 0) {
-		const items = owners.slice(0, maxRows).map((owner) => describeOwner(owner, wording));
-		sections.push({
-			kind: "owners",
-			title: say("title-owners"),
-			items,
-			paragraphs: describeOmitted(owners)
-		});
-	}
-	return sections;
+	const items = listCaveats(verdict, wording);
+	const gaps = splitGaps(verdict).unrelated.filter((gap) => !isBriefRestart(gap)).length;
+	const restores = listUnrelatedRestores(verdict).length;
+	const paragraphs = [
+		items.length === 0 && say("no-caveats"),
+		gaps > 0 && say("unrelated-gaps", { count: gaps }),
+		restores > 0 && say("unrelated-restores", { count: restores }),
+		verdict.notes.some(({ code }) => code === "sealed") && say("selection-basis"),
+		say("caveats-basis")
+	];
+	return {
+		kind: "caveats",
+		title: say("title-caveats"),
+		items,
+		paragraphs: paragraphs.filter((line) => line !== false)
+	};
 };
-var describeOwner = ({ to, since, sinceWithin, until, untilWithin }, { say, formatTime, formatBounds }) => {
-	const start = since === null ? say("some-time", { when: formatBounds(sinceWithin) }) : formatTime(since);
-	const end = untilWithin ? say("some-time", { when: formatBounds(untilWithin) }) : until && formatTime(until);
-	return end === null ? say("owner-since", {
-		owner: to,
-		start
-	}) : say("owner-period", {
-		owner: to,
-		start,
-		end
-	});
+var buildChangesSection = ({ ownerChanges }, wording, maxRows) => {
+	const changes = ownerChanges?.changes;
+	if (!changes) return [];
+	return [{
+		kind: "changes",
+		title: wording.say("title-changes", { count: changes.length }),
+		table: changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : void 0,
+		paragraphs: describeOmitted(changes, maxRows, wording)
+	}];
 };
-var listDetails = ({ checkpoint, filtered, filter, notes, statement }, wording) => {
+var listDetails = (verdict, wording) => {
+	const { checkpoint, filtered, filter, notes, statement } = verdict;
+	const { relevant, unrelated } = splitGaps(verdict);
 	const { say, format } = wording;
 	return [
 		say("root", { root: toBase64(checkpoint.root) }),
@@ -1994,7 +2085,8 @@ var listDetails = ({ checkpoint, filtered, filter, notes, statement }, wording) 
 		...notes.filter((note) => isProofNote(note) && note.code !== "continues").map(format),
 		statement.unreportedChanges && say("stated-changes"),
 		statement.coverageSince && say("coverage-since", { time: statement.coverageSince }),
-		...(statement.gaps ?? []).filter(isBriefRestart).map((gap) => describeGap(gap, wording))
+		...[...relevant.filter(isBriefRestart), ...unrelated].map((gap) => describeGap(gap, wording)),
+		...listUnrelatedRestores(verdict).map(format)
 	].filter((line) => typeof line === "string");
 };
 // libs/audit/src/base64.ts
@@ -3182,7 +3274,8 @@ var prefixes = {
 	expiredBefore: "Records may have expired before: ",
 	zone: "Time zone: ",
 	createdAt: "Created at: ",
-	unreportedChanges: "Unreported owner changes: "
+	unreportedChanges: "Unreported owner changes: ",
+	owners: "Owners of the room: "
 };
 var cleanStopSuffix = " after a clean stop";
 /** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
@@ -3204,6 +3297,7 @@ var parseStatement = (notes) => {
 		zone: read(prefixes.zone)[0],
 		createdAt: read(prefixes.createdAt)[0],
 		unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? ""),
+		owners: tryParseJson(read(prefixes.owners)[0] ?? ""),
 		otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix)))
 	};
 };
@@ -3556,12 +3650,15 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 				facts: sortAndDeduplicate(facts)
 			}));
 			const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter));
+			const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found;
+			const isWholeRoom = filter.roomId !== void 0 && filter.to === void 0 && hasWholeTrails(filter);
 			return {
-				changes: (unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found).toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
+				changes: changes.toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
 					...change,
 					request: requestsByOperation.get(change.operationId)
 				})),
 				owners: filter.roomId !== void 0 && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [],
+				trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : void 0,
 				limitation: unreported || hasWholeTrails(filter) ? void 0 : { code: "some-owner-changes" }
 			};
 		}
@@ -3570,6 +3667,14 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 /** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
 var hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }) => account === void 0 && subject === void 0 && [...ownerFactTypes].every((type) => types.includes(type));
 var hasWholeTrails = (filter) => hasConsecutiveFacts(filter) && filter.from === void 0;
+var getTrailPeriod = (facts) => {
+	const timeline = buildRoomTimeline(facts, summarizeFact);
+	const [first, last] = [timeline[0], timeline.at(-1)];
+	return {
+		from: first?.fact.type === "RoomCreated" ? first.at : void 0,
+		to: last?.fact.type === "RoomDestroyed" ? last.at : void 0
+	};
+};
 /** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
 var buildTrails = (facts, filter) => (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run }));
 var findChanges = (roomId, facts, filter) => {

@@ -53,7 +53,7 @@ export { readOwnershipsAsOf, type OwnershipAsOf } from './reading/ownerships-as-
 export type { Page } from '#index'
 export { readHistoryPage } from './reading/room-history.js'
 export { readRoomLifeEnds, type RoomLifeEnd } from './reading/life-ends.js'
-export { readOwnerAt } from './reading/ownerships.js'
+export { readOwnerAt, readOwnerships } from './reading/ownerships.js'
 export type { RoomVersion } from './reading/room-generations.js'
 export { readLastRestoreMark, type RestoreMark } from './history-marks.js'
 export { readRoomAsOf } from './reading/room-as-of.js'

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createKeyFile } from '#audit'
 import { createAuditSteps } from '../../support/audit-steps.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -39,6 +40,7 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     const readArgs = () => /node (verify\.mjs.*)/.exec(read('README.txt'))![1]!.split(' ')
     return {
       cwd,
+      disposition: response.headers.get('Content-Disposition'),
       read,
       verify: () => spawnSync(process.execPath, readArgs(), { cwd, encoding: 'utf8' }),
       verifyZip: (...args: string[]) => createAuditSteps(world).run(['verify', join(cwd, 'evidence.zip'), ...args]),
@@ -55,6 +57,11 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     await steps.changeOwner('managed', 'ben').send({ reason: 'T-4711' }).set('On-Behalf-Of', 'staff').set('Prefer', 'wait=10').expect(200)
     await world.callback(transfer('2025-03-01', 'maya', 'noah')).expect(200)
     await world.callback(transfer('2025-03-02', 'noah', 'ida')).expect(200)
+    await sendCallbacks(
+      world,
+      buildCreateCallback('solo/1', 'sam', Date.parse('2025-02-01')),
+      buildDestroyCallback('solo/1', Date.parse('2025-02-10')),
+    )
     const lines = [JSON.stringify(transfer('2025-03-03', 'lena', 'maya'))]
     await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)
   })
@@ -92,6 +99,47 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     const { stdout } = await (await download({ roomId: 'show', from: '2025-03-01', zone: 'Asia/Jakarta' })).verifyZip('--language', 'zh')
     expect(stdout).toMatch(/^已验证[^]*自 2025-03-01 00:00:00 \+07:00[^]*第 1 场直播/)
     expect(stdout).not.toContain('unknown')
+  })
+
+  it.each([
+    [{ roomId: 'solo/1', content: 'owner-changes' }, /^- sam, from 2025-02-01\S+ until 2025-02-10\S+\nThis section/],
+    [
+      { roomId: 'solo/1', from: '2025-02-03', to: '2025-02-04' },
+      /^- sam, from 2025-02-01\S+ This file shows no later change.\nThis section/,
+    ],
+    [{ roomId: 'solo/1', from: '2025-02-10' }, /^- sam, .*\nThe ledger knows of no owner/],
+    [{ roomId: 'solo/1', to: '2025-02-01' }, /^The ledger knows of no owner/],
+    [{ roomId: 'show', from: '2025-03-01', to: '2025-03-02' }, /^- noah, .*\nThis section/],
+    [{ roomId: 'show', from: '2025-06-01', content: 'owner-changes' }, /^- maya, from 2025-03-03.*\nThis section/],
+  ])('names the owner directly under the verdict for %j', async (query, owners) => {
+    const { verifyZip, read, disposition } = await download(query)
+
+    expect((await verifyZip()).stdout.replace(/^Verified.*\s+Who owned the room\n/, '')).toMatch(owners)
+    expect(read('export.ndjson')).not.toContain('RoomCreated')
+    expect(disposition).toContain(`_room-${query.roomId.replace('/', '-')}`)
+  })
+
+  it("doubts an owner for a gap since the room's last fact, but not for a gap before or after its broadcast", async () => {
+    const declareGap = (day: string) =>
+      world
+        .api('post', '/v1/coverage')
+        .send({ from: `${day}T01:00:00Z`, to: `${day}T02:00:00Z`, reason: 'Outage' })
+        .expect(201)
+    const readReport = async (query) =>
+      (await (await download({ roomId: 'solo/1', ...query })).verifyZip()).stdout.split('Technical details')
+    await declareGap('2025-01-20')
+    await declareGap('2025-02-20')
+    for (const query of [{}, { content: 'owner-changes' }, { from: '2025-01-01', to: '2025-04-01' }]) {
+      const [report, details] = await readReport(query)
+      expect(report).not.toMatch(/Coverage gap|other owners/)
+      expect(details.match(/an administrator reported an outage/g)).toHaveLength(2)
+    }
+    expect((await readReport({ from: '2025-02-15' }))[0]).toContain('Coverage gap from 2025-02-20')
+
+    await declareGap('2025-02-02')
+    for (const query of [{}, { from: '2025-02-03', to: '2025-02-04' }]) {
+      expect((await readReport(query))[0]).toMatch(/sam, .*other owners[^]*Coverage gap from 2025-02-02/)
+    }
   })
 
   it('includes the access log only in the whole ledger', async () => {

@@ -27,7 +27,8 @@ export class EvidenceController {
   })
   async getEvidence(@Query() query: GetEvidenceDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { size, lines, files } = unwrapOrThrow(await this.queryBus.execute(new GetEvidenceQuery(query)))
-    const headers = { ...attachmentHeaders(`${nameAfterPeriod(`evidence-${size}`, query)}.zip`), 'Content-Type': 'application/zip' }
+    const room = query.roomId === undefined ? '' : `_room-${query.roomId.replaceAll(/[^\w-]/g, '-')}`
+    const headers = { ...attachmentHeaders(`${nameAfterPeriod(`evidence-${size}${room}`, query)}.zip`), 'Content-Type': 'application/zip' }
     await this.downloadSender.send(request, reply, lines, headers, (chunks) => writeEvidenceZip(files, chunks))
   }
 }

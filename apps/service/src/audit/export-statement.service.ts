@@ -13,9 +13,13 @@ export class ExportStatementService {
     private readonly coverage: Coverage,
   ) {}
 
-  /** @param startedAt When a resumed export began. Anything later is left out, because it must reproduce its sealed first line. */
-  async describePeriod(period: Pick<ExportFilter, 'from' | 'to'>, startedAt?: string): Promise<LedgerStatement> {
-    const [{ since, gaps }] = await Promise.all([this.coverage.read(period), this.retention.refresh()])
+  /**
+   * @param startedAt When a resumed export began. Anything later is left out, because it must reproduce its sealed first line.
+   * @param relevantSince Also lists the gaps between this time and the period.
+   */
+  async describePeriod(period: Pick<ExportFilter, 'from' | 'to'>, startedAt?: string, relevantSince?: string): Promise<LedgerStatement> {
+    const from = relevantSince !== undefined && relevantSince < (period.from ?? '') ? relevantSince : period.from
+    const [{ since, gaps }] = await Promise.all([this.coverage.read({ ...period, from }), this.retention.refresh()])
     const cutoff = this.retention.expiredBefore()
     return {
       coverageSince: since !== null && since <= (startedAt ?? since) ? since : undefined,

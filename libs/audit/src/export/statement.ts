@@ -1,5 +1,5 @@
 import { tryParseJson } from '#formats'
-import type { CoverageGap, OwnerChange } from '#room'
+import type { CoverageGap, OwnerChange, TimeInterval } from '#room'
 
 /** An owner change that no callback reported. */
 export interface StatedOwnerChange extends Pick<
@@ -8,6 +8,17 @@ export interface StatedOwnerChange extends Pick<
 > {
   readonly roomId: string
   readonly lastKnownOwner?: string | undefined
+}
+
+export type StatedOwnership = TimeInterval & { readonly account: string; readonly eventId: string }
+
+/** Who owned a room in the period of an export. */
+export interface RoomOwners {
+  /** Oldest first. If the room had no known owner in the period, this is the last ownership before it. */
+  readonly items: readonly StatedOwnership[]
+  /** The time in which a missed callback could change the items. An omitted end is that of the export's period. */
+  readonly from?: string | undefined
+  readonly to?: string | undefined
 }
 
 /**
@@ -23,6 +34,8 @@ export interface LedgerStatement {
   readonly createdAt?: string | undefined
   /** Present if the export leaves out the events that reveal these changes. */
   readonly unreportedChanges?: readonly StatedOwnerChange[] | undefined
+  /** Present if the export is of one room, but may leave out events that name its owners. */
+  readonly owners?: RoomOwners | undefined
 }
 
 /** These prefixes are a released format. See docs/reference/export-format.md. */
@@ -33,6 +46,7 @@ const prefixes = {
   zone: 'Time zone: ',
   createdAt: 'Created at: ',
   unreportedChanges: 'Unreported owner changes: ',
+  owners: 'Owners of the room: ',
 } satisfies Record<keyof LedgerStatement, string>
 const cleanStopSuffix = ' after a clean stop'
 
@@ -43,6 +57,7 @@ export const formatStatement = (statement: LedgerStatement): readonly string[] =
       ({ from, to, cause, cleanStop }) => `${from} to ${to ?? 'open'} (${cause})${cleanStop ? cleanStopSuffix : ''}`,
     ),
     unreportedChanges: statement.unreportedChanges && JSON.stringify(statement.unreportedChanges),
+    owners: statement.owners && JSON.stringify(statement.owners),
   }
   return Object.entries(prefixes).flatMap(([name, prefix]) =>
     [values[name as keyof LedgerStatement] ?? []].flat().map((value) => prefix + value),
@@ -69,6 +84,7 @@ export const parseStatement = (notes: readonly string[]): LedgerStatement & { re
     zone: read(prefixes.zone)[0],
     createdAt: read(prefixes.createdAt)[0],
     unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? '') as readonly StatedOwnerChange[] | undefined,
+    owners: tryParseJson(read(prefixes.owners)[0] ?? '') as RoomOwners | undefined,
     otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix))),
   }
 }

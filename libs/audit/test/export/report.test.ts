@@ -1,6 +1,7 @@
 import { parse } from 'csv-parse/sync'
 import { describe, expect, it } from 'vitest'
 import { buildReport, formatOwnerChangesCsv, messageCatalogs, type ExportFilter, type LedgerStatement } from '../../src/export/index.js'
+import { buildRestoreNotes } from '../../src/export/verify/restores.js'
 import { buildNumberedEvent, createFakeLedger, listReportLines } from './support/export-fixture.js'
 
 const ledger = createFakeLedger([
@@ -28,9 +29,24 @@ describe('what may be missing', () => {
     [{ gaps: [{ from: at(1), to: at(3), cause: 'not-running' }] }, '00:03:00 +07:00: the ledger was not running'],
     [{ gaps: [{ from: at(1), to: at(1), cause: 'not-running', cleanStop: true }] }, 'under a minute'],
     [{ gaps: [{ from: at(1), to: at(1), cause: 'restored' }] }, 'a restore'],
+    [{ gaps: [{ from: at(1), to: at(3), cause: 'not-arriving' }] }, 'callbacks did not reach the ledger'],
     [{ gaps: [{ from: at(1), to: null, cause: 'new-cause' }] }, 'until the time of the export: new-cause'],
   ])('reports %j', async (statement, words) => {
     expect(await listCaveats(statement)).toEqual([expect.stringContaining(words)])
+  })
+
+  it.each([
+    ['was acknowledged before the broadcast', 5, [], 'details'],
+    ['lost only a later time', 40, [{ from: at(30), to: at(39), cause: 'restored' }], 'details'],
+    ['lost a part of the broadcast', 40, [{ from: at(15), to: at(39), cause: 'restored' }], 'caveats'],
+    ['does not say what it lost', 40, [], 'caveats'],
+  ])('places a restore that %s', async (_, minute, gaps, kind) => {
+    const verdict = await verify({ roomId: 'r', from: at(0) }, { ...covered, gaps, owners: { items: [], from: at(10), to: at(20) } })
+    const restore = { number: 1, requestedBy: { id: 'operator' }, recordedAt: at(minute), missingEvents: [], omittedRanges: 0 }
+
+    const { sections } = buildReport({ ...verdict, notes: buildRestoreNotes([restore], undefined) }, 'en')
+
+    expect(sections.filter((section) => JSON.stringify(section).includes('The ledger was restored'))).toMatchObject([{ kind }])
   })
 
   it('cannot be removed from the file, or claimed without a seal', async () => {

@@ -1,8 +1,16 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
-import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson, type StatedOwnerChange } from '#audit/export'
-import { accessLogStream, ErasurePlanner, erasuresStream, getTimelineAtRevision, isRefusal, type RoomLedger } from '#ledger'
+import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson, type RoomOwners, type StatedOwnerChange } from '#audit/export'
+import {
+  accessLogStream,
+  ErasurePlanner,
+  erasuresStream,
+  getTimelineAtRevision,
+  isRefusal,
+  type RoomLedger,
+  type RoomTimeline,
+} from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import { bisectStream, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -10,6 +18,7 @@ import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService, isSigningSuspended } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
+import { readRoomOwners } from '../evidence/room-owners.js'
 import { ExportStatementService } from '../export-statement.service.js'
 import { RewriteWatcher } from '../rewrite-watcher.service.js'
 import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
@@ -103,9 +112,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return unreportedChanges
     }
     const startedAt = firstRequest && String(firstRequest.metadata['recordedAt'])
+    const owners = evidence && (await this.readStatedOwners(options, size))
     const statement = {
-      ...(await this.statements.describePeriod({ from, to }, startedAt)),
-      ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges }),
+      ...(await this.statements.describePeriod({ from, to }, startedAt, owners?.from)),
+      ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges, owners }),
     }
 
     const origin = this.signingKey.verifier.name
@@ -179,13 +189,29 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     return index !== undefined && index < treeSize
   }
 
-  /** Describes the gaps in a room's owner trail. It ignores events after the checkpoint, so that exports are reproducible. */
-  private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
+  /** Describes the gaps in a room's owner trail. */
+  private readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
+    return this.queryTimeline(roomId, treeSize, ({ segments }) =>
+      segments.flatMap(({ ownerCaveats }) => ownerCaveats.map(({ note }) => note)),
+    )
+  }
+
+  /** The events of a whole room prove its owners, so only a part of one needs the statement. */
+  private async readStatedOwners({ roomId, from, to, types }: ExportEventsDto, treeSize: number): Promise<RoomOwners | undefined> {
+    if (roomId === undefined || (from ?? to ?? types) === undefined) {
+      return undefined
+    }
+    return this.queryTimeline(roomId, treeSize, (timeline) => readRoomOwners(timeline, { from, to }))
+  }
+
+  /** Ignores events after the checkpoint, so that exports are reproducible. */
+  private async queryTimeline<Result>(
+    roomId: string,
+    treeSize: number,
+    read: (timeline: RoomTimeline) => Result | Promise<Result>,
+  ): Promise<Result> {
     const lastRevision = await this.findLastRevisionInTree(toRoomStreamName(roomId), treeSize)
-    return this.ledger.queryTimeline(roomId, async (timeline) => {
-      const { segments } = await getTimelineAtRevision(timeline, lastRevision)
-      return segments.flatMap(({ ownerCaveats }) => ownerCaveats.map(({ note }) => note))
-    })
+    return this.ledger.queryTimeline(roomId, async (timeline) => read(await getTimelineAtRevision(timeline, lastRevision)))
   }
 
   /** An export is logged right after its checkpoint is signed, so this access log entry shows when an interrupted export began. */

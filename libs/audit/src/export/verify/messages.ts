@@ -93,6 +93,7 @@ export const englishMessages = {
     'Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.',
 
   // The report: what the export covers.
+  'title-scope': 'What this file covers',
   'all-rooms': 'Rooms: all',
   'one-room': 'Room: {roomId}',
   'one-account': 'Only events about the account: {account}',
@@ -111,13 +112,18 @@ export const englishMessages = {
 
   // The report: what may be missing.
   'title-caveats': 'What may be missing',
-  'no-caveats': 'Nothing that the ledger knows of. It could receive callbacks throughout this period.',
+  'no-caveats': 'Nothing that the ledger knows of.',
+  'unrelated-gaps':
+    'Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.',
+  'unrelated-restores': 'Restores from a backup that concern other times: {count}. See the technical details.',
   'selection-basis': "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
   'caveats-basis':
     "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
   expired: 'Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.',
   gap: 'Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.',
   'cause-not-running': 'the ledger was not running',
+  'cause-not-arriving': 'callbacks did not reach the ledger',
+  'cause-declared': 'an administrator reported an outage',
   'cause-rejecting': 'the ledger rejected callbacks',
   'cause-restored': 'a restore from a backup lost this period',
   'cause-instance-silent': "one of the ledger's instances stopped reporting",
@@ -138,6 +144,9 @@ export const englishMessages = {
   'title-owners': 'Who owned the room',
   'owner-period': '{owner}, from {start} until {end}.',
   'owner-since': '{owner}, from {start}. This file shows no later change.',
+  'owner-in-gap': '{sentence} Callbacks may have been missed in this time, so there may have been other owners.',
+  'no-owner': 'The ledger knows of no owner in the requested period.',
+  'stated-owners': "This section is the ledger's signed statement. To prove it, ask for all events of the room, without a period.",
   'title-changes': 'Owner changes: {count}',
   'more-owner-changes': '… and {count} more. Add --all-owner-changes to list them all.',
   'column-time': 'Time',

@@ -1,4 +1,5 @@
 import {
+  buildRoomTimeline,
   compareStrings,
   findRoomEventDefect,
   getOwnerTrailItems,
@@ -7,6 +8,7 @@ import {
   parseRoomStreamName,
   roomStreamPrefix,
   sortAndDeduplicate,
+  summarizeFact,
   toInMemoryFact,
   ownerFactTypes,
   type OwnerTrailItem,
@@ -16,7 +18,7 @@ import {
 } from '#room'
 import type { ExportFilter } from '../filter.js'
 import type { ExportRow } from '../format.js'
-import type { StatedOwnerChange } from '../statement.js'
+import type { RoomOwners, StatedOwnerChange } from '../statement.js'
 import type { VerifierMessage } from './messages.js'
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
@@ -33,6 +35,8 @@ export interface OwnerSummary {
   readonly changes: readonly ListedOwnerChange[] | undefined
   /** The owner trail, if the export is of one room and skips none of its facts. */
   readonly owners: readonly OwnerTrailItem[]
+  /** From the first creation to the last destroy, if the export has one room's whole trail. An unknown or open end is omitted. */
+  readonly trailPeriod?: Omit<RoomOwners, 'items'> | undefined
   /** Says why `changes` may be incomplete. */
   readonly limitation: VerifierMessage | undefined
 }
@@ -70,11 +74,13 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       const rooms = [...factsByRoom].map(([roomId, facts]) => ({ roomId, facts: sortAndDeduplicate(facts) }))
       const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter))
       const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found
+      const isWholeRoom = filter.roomId !== undefined && filter.to === undefined && hasWholeTrails(filter)
       return {
         changes: changes
           .toSorted((a, b) => compareStrings(a.at, b.at))
           .map((change) => ({ ...change, request: requestsByOperation.get(change.operationId) })),
         owners: filter.roomId !== undefined && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [],
+        trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : undefined,
         limitation: unreported || hasWholeTrails(filter) ? undefined : { code: 'some-owner-changes' },
       }
     },
@@ -86,6 +92,15 @@ const hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }: 
   account === undefined && subject === undefined && [...ownerFactTypes].every((type) => types.includes(type))
 
 const hasWholeTrails = (filter: ExportFilter): boolean => hasConsecutiveFacts(filter) && filter.from === undefined
+
+const getTrailPeriod = (facts: readonly RecordedFact[]): OwnerSummary['trailPeriod'] => {
+  const timeline = buildRoomTimeline(facts, summarizeFact)
+  const [first, last] = [timeline[0], timeline.at(-1)]
+  return {
+    from: first?.fact.type === 'RoomCreated' ? first.at : undefined,
+    to: last?.fact.type === 'RoomDestroyed' ? last.at : undefined,
+  }
+}
 
 /** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
 const buildTrails = (facts: readonly RecordedFact[], filter: ExportFilter): readonly (readonly OwnerTrailItem[])[] =>

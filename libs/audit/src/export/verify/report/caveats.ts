@@ -1,10 +1,11 @@
 import { isBriefRestart, type CoverageGap } from '#room'
 import type { VerifierMessage, VerifierMessageCode } from '../messages.js'
 import type { ExportVerdict } from '../verify-export.js'
+import { getRelevantPeriod, listUnrelatedRestores, splitGaps } from './relevance.js'
 import type { Wording } from './wording.js'
 
 const proofNoteCodes: readonly VerifierMessageCode[] = ['filtered', 'whole-room', 'sealed', 'continues']
-const gapCauses = ['not-running', 'rejecting', 'restored', 'instance-silent'] as const
+const gapCauses = ['not-running', 'not-arriving', 'declared', 'rejecting', 'restored', 'instance-silent'] as const
 
 /** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
 export const isProofNote = ({ code }: VerifierMessage): boolean => proofNoteCodes.includes(code)
@@ -20,9 +21,12 @@ export const describeGap = ({ from, to, cause }: CoverageGap, { say, formatTime 
 }
 
 /** Lists every known reason why a verified export may not tell the whole story. */
-export const listCaveats = ({ statement, filter, notes, ownerChanges }: ExportVerdict, wording: Wording): readonly string[] => {
+export const listCaveats = (verdict: ExportVerdict, wording: Wording): readonly string[] => {
+  const { statement, filter, notes, ownerChanges } = verdict
   const { say, format, formatTime } = wording
-  const { coverageSince, gaps = [], expiredBefore, createdAt, otherNotes } = statement
+  const { coverageSince, expiredBefore, createdAt, otherNotes } = statement
+  const gaps = splitGaps(verdict).relevant
+  const unrelatedRestores = listUnrelatedRestores(verdict)
   const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording))
   if (expiredBefore !== undefined) {
     caveats.unshift(say('expired', { time: formatTime(expiredBefore) }))
@@ -33,7 +37,7 @@ export const listCaveats = ({ statement, filter, notes, ownerChanges }: ExportVe
   }
   if (coverageSince === undefined) {
     caveats.push(say('no-statement'))
-  } else if ((filter.from ?? '') < coverageSince) {
+  } else if ((getRelevantPeriod(verdict).from ?? '') < coverageSince) {
     caveats.push(say('before-coverage', { time: formatTime(coverageSince) }))
   }
   if (createdAt !== undefined && createdAt < (filter.to ?? '')) {
@@ -48,7 +52,7 @@ export const listCaveats = ({ statement, filter, notes, ownerChanges }: ExportVe
   }
   return [
     ...caveats,
-    ...notes.filter((note) => !isProofNote(note)).map(format),
+    ...notes.filter((note) => !isProofNote(note) && !unrelatedRestores.includes(note)).map(format),
     ...otherNotes.map((note) => translateRoomNote(note, wording)),
   ]
 }

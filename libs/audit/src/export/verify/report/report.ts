@@ -1,8 +1,10 @@
 import { toBase64 } from '#audit/crypto'
-import { isBriefRestart, type OwnerTrailItem } from '#room'
+import { isBriefRestart } from '#room'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
 import { buildOwnerTable, type ReportTable } from './owner-table.js'
+import { describeOwners } from './owners.js'
+import { listUnrelatedRestores, splitGaps } from './relevance.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
 export interface ReportSection {
@@ -31,16 +33,14 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
       sections: [{ kind: 'problems', items: findings.map(({ sentence }) => format(sentence)), paragraphs }],
     }
   }
-  const caveats = listCaveats(verdict, wording)
-  const isSealedSelection = verdict.notes.some(({ code }) => code === 'sealed')
-  const conclusion = [caveats.length === 0 && say('no-caveats'), isSealedSelection && say('selection-basis'), say('caveats-basis')]
   return {
     headline: say(filtered ? 'verified-filtered' : 'verified', { events, origin: checkpoint.origin, size: checkpoint.size }),
     sections: [
-      { kind: 'scope', paragraphs: describeScope(verdict, wording) },
-      { kind: 'caveats', title: say('title-caveats'), items: caveats, paragraphs: conclusion.filter((line) => line !== false) },
+      ...buildOwnersSection(verdict, wording, maxRows),
+      { kind: 'scope', title: say('title-scope'), paragraphs: describeScope(verdict, wording) },
+      buildCaveatsSection(verdict, wording),
       { kind: 'key', title: say('title-key'), paragraphs: [say('fingerprint', { fingerprint: fingerprint! }), say('compare-fingerprint')] },
-      ...buildOwnerSections(verdict, wording, maxRows),
+      ...buildChangesSection(verdict, wording, maxRows),
       { kind: 'details', title: say('title-details'), paragraphs: listDetails(verdict, wording) },
     ],
   }
@@ -60,33 +60,44 @@ const describeScope = ({ filter, statement, notes }: ExportVerdict, { say, forma
   return lines.filter((line) => line !== undefined)
 }
 
-const buildOwnerSections = ({ ownerChanges }: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
+const describeOmitted = ({ length }: readonly unknown[], maxRows: number, { say }: Wording): readonly string[] =>
+  length > maxRows ? [say('more-owner-changes', { count: length - maxRows })] : []
+
+const buildOwnersSection = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
+  const owners = describeOwners(verdict, wording)
+  const items = owners.items.slice(0, maxRows)
+  const paragraphs = [...describeOmitted(owners.items, maxRows, wording), ...owners.paragraphs]
+  return items.length + paragraphs.length > 0 ? [{ kind: 'owners', title: wording.say('title-owners'), items, paragraphs }] : []
+}
+
+const buildCaveatsSection = (verdict: ExportVerdict, wording: Wording): ReportSection => {
   const { say } = wording
-  const { owners = [], changes } = ownerChanges ?? {}
-  const describeOmitted = ({ length }: readonly unknown[]): readonly string[] =>
-    length > maxRows ? [say('more-owner-changes', { count: length - maxRows })] : []
-  const sections: ReportSection[] = []
-  if (changes) {
-    const table = changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : undefined
-    sections.push({ kind: 'changes', title: say('title-changes', { count: changes.length }), table, paragraphs: describeOmitted(changes) })
-  }
-  if (owners.length > 0) {
-    const items = owners.slice(0, maxRows).map((owner) => describeOwner(owner, wording))
-    sections.push({ kind: 'owners', title: say('title-owners'), items, paragraphs: describeOmitted(owners) })
-  }
-  return sections
+  const items = listCaveats(verdict, wording)
+  const gaps = splitGaps(verdict).unrelated.filter((gap) => !isBriefRestart(gap)).length
+  const restores = listUnrelatedRestores(verdict).length
+  const paragraphs = [
+    items.length === 0 && say('no-caveats'),
+    gaps > 0 && say('unrelated-gaps', { count: gaps }),
+    restores > 0 && say('unrelated-restores', { count: restores }),
+    verdict.notes.some(({ code }) => code === 'sealed') && say('selection-basis'),
+    say('caveats-basis'),
+  ]
+  return { kind: 'caveats', title: say('title-caveats'), items, paragraphs: paragraphs.filter((line) => line !== false) }
 }
 
-const describeOwner = (
-  { to, since, sinceWithin, until, untilWithin }: OwnerTrailItem,
-  { say, formatTime, formatBounds }: Wording,
-): string => {
-  const start = since === null ? say('some-time', { when: formatBounds(sinceWithin!) }) : formatTime(since)
-  const end = untilWithin ? say('some-time', { when: formatBounds(untilWithin) }) : until && formatTime(until)
-  return end === null ? say('owner-since', { owner: to, start }) : say('owner-period', { owner: to, start, end })
+const buildChangesSection = ({ ownerChanges }: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
+  const changes = ownerChanges?.changes
+  if (!changes) {
+    return []
+  }
+  const title = wording.say('title-changes', { count: changes.length })
+  const table = changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : undefined
+  return [{ kind: 'changes', title, table, paragraphs: describeOmitted(changes, maxRows, wording) }]
 }
 
-const listDetails = ({ checkpoint, filtered, filter, notes, statement }: ExportVerdict, wording: Wording): readonly string[] => {
+const listDetails = (verdict: ExportVerdict, wording: Wording): readonly string[] => {
+  const { checkpoint, filtered, filter, notes, statement } = verdict
+  const { relevant, unrelated } = splitGaps(verdict)
   const { say, format } = wording
   const lines = [
     say('root', { root: toBase64(checkpoint!.root) }),
@@ -94,7 +105,8 @@ const listDetails = ({ checkpoint, filtered, filter, notes, statement }: ExportV
     ...notes.filter((note) => isProofNote(note) && note.code !== 'continues').map(format),
     statement.unreportedChanges && say('stated-changes'),
     statement.coverageSince && say('coverage-since', { time: statement.coverageSince }),
-    ...(statement.gaps ?? []).filter(isBriefRestart).map((gap) => describeGap(gap, wording)),
+    ...[...relevant.filter(isBriefRestart), ...unrelated].map((gap) => describeGap(gap, wording)),
+    ...listUnrelatedRestores(verdict).map(format),
   ]
   return lines.filter((line) => typeof line === 'string')
 }
