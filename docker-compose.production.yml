@@ -1,4 +1,5 @@
-# Runs Room Ledger in production: one instance on SQLite, without a sandbox. docs/how-to/go-to-production.md describes .env.
+# Runs Room Ledger in production: one instance on SQLite or on your EventStoreDB, without a sandbox.
+# docs/how-to/go-to-production.md describes .env.
 #
 #   docker compose -f docker-compose.production.yml up --wait
 #   docker compose -f docker-compose.production.yml --profile monitoring up --wait   adds Prometheus and Grafana
@@ -38,6 +39,8 @@ services:
     ports: ['127.0.0.1:${SERVICE_PORT:-3000}:3000']
     volumes:
       - data:/data
+      # With EventStoreDB, the absolute path of the directory with the signing key and the store's certificates. Otherwise, it is unused.
+      - ${CONTAINER_SECRETS_DIR:-unused}:${CONTAINER_SECRETS_DIR:-/unused}:ro
       # Compose cannot tell a directory from a URL, so the first of these variables that is set selects the mount:
       #   1. CHECKPOINT_DIR          An absolute path on the host. The directory has the same path in the container.
       #   2. CONTAINER_SINK_VOLUME   A volume for /checkpoints. An https:// sink needs the value `checkpoints`.
@@ -60,6 +63,7 @@ secrets:
   api-keys: { file: '${API_KEYS_FILE:-keys.json}' }
 
 volumes:
-  # Back up this volume. It contains the ledger, its signing key, and the inbox.
+  # Back up this volume. It contains the inbox and, on SQLite, the ledger and its signing key.
   data:
   checkpoints:
+  unused:

@@ -43,6 +43,7 @@ export const createProgram = (): Command => {
     .option('--secret-key-file <file>', "a file that contains the application's secret key (default: the variable LIVE_SECRET_KEY)")
     .option('--sink <location>', 'the directory or URL that receives a copy of each checkpoint')
     .option('--data-dir <directory>', 'the directory for the ledger (default: data)')
+    .option('--event-store <url>', 'the URL of an EventStoreDB, instead of SQLite. Put a URL with a password in EVENT_STORE_URL')
     .option('--sandbox', 'prepare a rehearsal against "room-ledger sandbox", which needs no other option')
     .addOption(new Option('--compose', 'prepare the files for docker-compose.production.yml').conflicts(['sandbox', 'dataDir']))
     .action(lazy(async () => (await import('./init/init.js')).initialize))

@@ -59,6 +59,8 @@ it.each([
   [[...flags, '--url', 'ledger.test'], /--url /],
   [[...flags, '--admin-account', 'a\nPORT=1'], /--admin-account .* one line/],
   [[...flags, '--secret-key-file', 'missing'], /--secret-key-file /],
+  [[...flags, '--event-store', 'sqlite:ledger.db'], /--event-store .* must be an EventStoreDB URL/],
+  [[...flags, '--compose', '--event-store', 'esdb://store.test?tlsCAFile=missing'], /--event-store: the file in tlsCAFile/],
   [[...flags, '--sink', 's3://bucket/a'], /AUDIT_S3_ENDPOINT /],
 ])('names the problem with the options %j, and writes nothing', async (args, message) => {
   expect(await runInit(...args)).toMatchObject({ code: 1, stderr: expect.stringMatching(message) })
@@ -94,6 +96,32 @@ it('tells Compose that a URL is not a directory', async () => {
   await runInit(...flags, '--compose', '--sink', 'https://sink.test/ledger')
 
   expect(readVariables()).toMatchObject({ AUDIT_CHECKPOINT_SINK: 'https://sink.test/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' })
+  expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
+})
+
+it('takes an EventStoreDB URL and a prefix, and does not show the password', async () => {
+  const store = { EVENT_STORE_URL: 'esdb://ledger:hunter2@store.test:2113?tls=true', EVENT_STORE_PREFIX: 'prod' }
+
+  const { stderr } = await callProgram(['init', '--sandbox'], store, directory)
+
+  expect(readVariables()).toMatchObject({ ...store, AUDIT_SIGNING_KEY_FILE: 'audit-key.pem' })
+  expect(readModes()).toHaveProperty(['audit-key.pem'], 0o600)
+  expect(stderr).not.toContain('hunter2')
+})
+
+it("puts the signing key and the store's certificate into the directory that Compose mounts", async () => {
+  writeFileSync(join(directory, 'ca.crt'), 'the certificate')
+
+  await runInit(...flags, '--compose', '--event-store', 'kurrentdb://store.test?tlsCAFile=ca.crt&tls=true')
+
+  const secrets = join(directory, 'secrets')
+  expect(readVariables()).toMatchObject({
+    EVENT_STORE_URL: `kurrentdb://store.test?tlsCAFile=${secrets}/tlsCAFile.pem&tls=true`,
+    AUDIT_SIGNING_KEY_FILE: `${secrets}/audit-key.pem`,
+    CONTAINER_SECRETS_DIR: secrets,
+  })
+  expect(readFileSync(join(secrets, 'tlsCAFile.pem'), 'utf8')).toBe('the certificate')
+  expect(statSync(join(secrets, 'audit-key.pem'))).toMatchObject({ mode: 0o100600, uid: process.getuid() || 1000 })
   expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
 })
 

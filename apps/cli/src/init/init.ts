@@ -1,5 +1,5 @@
 import { hash, randomBytes } from 'node:crypto'
-import { chmodSync, closeSync, fsyncSync, lstatSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, closeSync, fsyncSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { createKeyFile } from '#audit'
 import {
@@ -13,6 +13,7 @@ import {
 } from '#platform/settings'
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { print, printError, UserError } from '../run-command.js'
+import { giveSecretsToContainer, readCertificateFiles, secretsDirectory, useCertificateCopies } from './container-secrets.js'
 import { readAnswers, type AnswerOptions } from './read-answers.js'
 
 interface InitOptions extends AnswerOptions {
@@ -37,9 +38,18 @@ export const initialize = async (options: InitOptions): Promise<void> => {
   assertWritable('--data-dir', settings.dataDir)
   // An existing ledger would reject the new signing key and origin.
   assertAbsent(settings.eventStore.kind === 'sqlite' ? [settings.eventStore.path] : [])
+  const certificates = settings.eventStore.kind === 'eventstoredb' ? readCertificateFiles(settings.eventStore.connectionString) : undefined
+  const containerFiles = options.compose ? certificates : undefined
+  if (containerFiles) {
+    assertAbsent([secretsDirectory])
+    files.push(secretsDirectory)
+  }
 
   const apiKey = createSecret()
-  await withPreservedFileOwnership(async () => writeFiles(variables, apiKey, options), files)
+  await withPreservedFileOwnership(async () => writeFiles(variables, apiKey, options, containerFiles), files)
+  if (containerFiles) {
+    giveSecretsToContainer()
+  }
   printError(`Created ${files.join(', ')} in ${resolve('.')}.`)
   printError('Save the API key "operator", which has every scope. It cannot be shown again.\n')
   print(`${apiKey}\n`)
@@ -91,14 +101,23 @@ const buildVariables = (answers: Environment, { compose }: InitOptions): Environ
   if (!compose) {
     return { ...variables, AUDIT_SIGNING_KEY_FILE: signingKeyFile }
   }
+  // On SQLite, the container creates the signing key on its volume.
+  const sharedKey = answers['EVENT_STORE_URL'] !== undefined && {
+    CONTAINER_SECRETS_DIR: resolve(secretsDirectory),
+    AUDIT_SIGNING_KEY_FILE: resolve(secretsDirectory, signingKeyFile),
+  }
+  return { ...variables, ...buildContainerSinkVariables(answers), ...sharedKey }
+}
+
+const buildContainerSinkVariables = (answers: Environment): Environment => {
   const { checkpointSink } = readSettings(answers).settings.audit
   if (checkpointSink === undefined) {
-    return variables
+    return {}
   }
   if (checkpointSink.includes('://')) {
-    return { ...variables, CONTAINER_SINK_VOLUME: 'checkpoints' }
+    return { CONTAINER_SINK_VOLUME: 'checkpoints' }
   }
-  return { ...variables, AUDIT_CHECKPOINT_SINK: resolve(checkpointSink), CHECKPOINT_DIR: resolve(checkpointSink) }
+  return { AUDIT_CHECKPOINT_SINK: resolve(checkpointSink), CHECKPOINT_DIR: resolve(checkpointSink) }
 }
 
 /** Node, Docker Compose, and a shell all read a value in single quotes literally. */
@@ -107,10 +126,18 @@ const formatEnvFile = (variables: Environment): string => {
   return `# See docs/reference/settings.md. LEDGER_ORIGIN and LIVE_SDK_APP_ID cannot change after the first startup.\n${lines.join('')}`
 }
 
-/** Writes all files or none. */
-const writeFiles = (variables: Environment, apiKey: string, { compose }: InitOptions): void => {
+/**
+ * Writes all files or none.
+ * @param containerFiles The certificates for the secrets directory, if the installation needs that directory.
+ */
+const writeFiles = (
+  variables: Environment,
+  apiKey: string,
+  { compose }: InitOptions,
+  containerFiles?: ReadonlyMap<string, Buffer>,
+): void => {
   using rollback = new DisposableStack()
-  const createFile = (file: string, content: string): void => {
+  const createFile = (file: string, content: string | Buffer): void => {
     const descriptor = openSync(file, 'wx', 0o600)
     rollback.defer(() => rmSync(file))
     try {
@@ -120,13 +147,20 @@ const writeFiles = (variables: Environment, apiKey: string, { compose }: InitOpt
       closeSync(descriptor)
     }
   }
-  createFile(envFile, formatEnvFile(variables))
+  const storeUrl = containerFiles && { EVENT_STORE_URL: useCertificateCopies(variables['EVENT_STORE_URL']!) }
+  createFile(envFile, formatEnvFile({ ...variables, ...storeUrl }))
   createFile(keysFile, `${JSON.stringify([{ id: 'operator', sha256: hash('sha256', apiKey), scopes, mayActFor: false }], null, 2)}\n`)
   if (compose) {
-    // The container runs as another user. It reads the hashes in this file, and creates the signing key on its volume.
+    // The container runs as another user. The file contains only hashes.
     chmodSync(keysFile, 0o644)
-  } else {
-    createKeyFile(signingKeyFile)
+  }
+  if (containerFiles) {
+    mkdirSync(secretsDirectory, 0o700)
+    rollback.defer(() => rmSync(secretsDirectory, { recursive: true }))
+    containerFiles.forEach((content, file) => createFile(file, content))
+  }
+  if (variables['AUDIT_SIGNING_KEY_FILE'] !== undefined) {
+    createKeyFile(variables['AUDIT_SIGNING_KEY_FILE'])
   }
   rollback.move()
 }

@@ -1,5 +1,5 @@
 import { vendorUrlsByRegion } from '#live-engine'
-import { createSettingsReader, readSettings, type Environment } from '#platform/settings'
+import { createSettingsReader, parseEventStoreUrl, readSettings, type Environment } from '#platform/settings'
 import { printError, UserError } from '../run-command.js'
 import { Prompt } from './prompt.js'
 
@@ -11,6 +11,7 @@ export interface AnswerOptions {
   readonly secretKeyFile?: string
   readonly sink?: string
   readonly dataDir?: string
+  readonly eventStore?: string
 }
 
 const vendorChoices = `${[...vendorUrlsByRegion.keys()].join(', ')}, or an API URL`
@@ -22,6 +23,18 @@ interface Field {
   /** A field without a question is optional. */
   readonly question?: string
   readonly isSecret?: boolean
+}
+
+/** A SQLite URL in the environment is ignored, because the container image sets one, and `--data-dir` selects the file. */
+const listStoreFields = ({ eventStore }: AnswerOptions): readonly Field[] => {
+  const url = eventStore ?? process.env['EVENT_STORE_URL']
+  if (eventStore === undefined && (!url || url.startsWith('sqlite:'))) {
+    return []
+  }
+  return [
+    { variable: 'EVENT_STORE_URL', flag: '--event-store', value: url },
+    { variable: 'EVENT_STORE_PREFIX', flag: 'The stream prefix', value: undefined },
+  ]
 }
 
 const listFields = (options: AnswerOptions): readonly Field[] => [
@@ -38,6 +51,7 @@ const listFields = (options: AnswerOptions): readonly Field[] => [
   },
   { variable: 'AUDIT_CHECKPOINT_SINK', flag: '--sink', value: options.sink },
   { variable: 'DATA_DIR', flag: '--data-dir', value: options.dataDir },
+  ...listStoreFields(options),
 ]
 
 /** The key is never an argument, because other users and the shell's history would see it. */
@@ -64,6 +78,9 @@ const findProblem = (variable: string, answers: Environment): string | undefined
   }
   if (variable === 'LIVE_BASE_URL' && !value.includes('://')) {
     return `must be ${vendorChoices}`
+  }
+  if (variable === 'EVENT_STORE_URL' && parseEventStoreUrl(value)?.kind !== 'eventstoredb') {
+    return 'must be an EventStoreDB URL such as esdb://user:password@host:2113?tls=true. Omit it to use SQLite'
   }
   return readSettings(answers).problems.find((problem) => problem.variable === variable)?.message
 }
