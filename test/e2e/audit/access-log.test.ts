@@ -133,7 +133,7 @@ describe('the access log', () => {
     expect(headers['content-disposition']).toBe('attachment; filename="room-ledger-access-log.csv"')
     const [header, line, end, ...extraLines] = text.split('\r\n')
     expect([header, end, extraLines]).toEqual(['at,by,byKind,onBehalfOf,call,path,filter,status,requestId,eventId,cut,byName', '', []])
-    expect(line).toMatch(/^\S+Z,all,apiKey,'=1\+1,GET \/v1\/projections,\/v1\/projections,\{\},200,\S+,[0-9a-f-]{36},false$/)
+    expect(line).toMatch(/^\S+Z,all,apiKey,'=1\+1,GET \/v1\/projections,\/v1\/projections,\{\},200,\S+,[0-9a-f-]{36},false,$/)
     const limitedExport = await world.api('get', `${path}?format=csv&limit=2`).expect(200)
     expect(limitedExport.text.split('\r\n')).toHaveLength(4)
   })

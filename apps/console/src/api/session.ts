@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { useEffect } from 'react'
+import { createContext, use, useEffect } from 'react'
 import type { OperationResult } from '#client'
 import { api, apiClient } from './client.js'
 
@@ -8,11 +8,17 @@ export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read
 export type Session = OperationResult<'getSession'>
 
 /** Fetches the signed-in user and the service's sign-in options. */
-export const useSession = () => api.useQuery('get', '/session', {}, { staleTime: 60_000, refetchInterval: 60_000 })
+export const useSessionQuery = (intervalMs = 60_000) =>
+  api.useQuery('get', '/session', {}, { staleTime: intervalMs, refetchInterval: intervalMs })
+
+export const SessionContext = createContext<Session | undefined>(undefined)
+
+/** Returns the session that the page is rendered for. It outlasts the real session while the page has input that would be lost. */
+export const useSession = (): Session | undefined => use(SessionContext)
 
 /** Returns a function that checks whether the user has a scope. The console hides anything that the user's scopes do not allow. */
 export const useHasScope = (): ((scope: Scope) => boolean) => {
-  const scopes = useSession().data?.user?.scopes ?? []
+  const scopes = useSession()?.user?.scopes ?? []
   return (scope) => scopes.includes(scope)
 }
 

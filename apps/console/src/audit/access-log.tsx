@@ -1,5 +1,6 @@
 import { ScrollText } from 'lucide-react'
 import { useState } from 'react'
+import { formatCredential } from '#room'
 import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
@@ -60,7 +61,11 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
-    { title: history.actor, className: 'when inline', cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
+    {
+      title: history.actor,
+      className: 'when inline',
+      cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : formatCredential(by)),
+    },
     {
       title: texts.request,
       className: 'text',

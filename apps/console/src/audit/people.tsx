@@ -55,7 +55,7 @@ const Activity = ({ person }: { readonly person: string }) => {
       cell: ({ role, requestedBy }) => (
         <>
           {texts.roles[role]}
-          {requestedBy && <span className="line quiet">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>}
+          {requestedBy && <span className="line quiet">{actor.requestedBy(requestedBy)}</span>}
         </>
       ),
     },

@@ -23,7 +23,7 @@ interface CommandDialogProps {
 /** The dialog shared by all commands. It adds the reason and On-Behalf-Of fields, the equivalent curl command, and error handling. */
 export const CommandDialog = ({ title, room, command, isDangerous, reason, children, onClose, onSent }: CommandDialogProps) => {
   const { commands: texts, fields, cancel } = useUiStrings()
-  const user = useSession().data?.user
+  const user = useSession()?.user
   const [seenRoom, setSeenRoom] = useState(room)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')

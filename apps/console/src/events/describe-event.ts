@@ -64,8 +64,8 @@ export const useEventDescriptions = () => {
     return { account: name, apiClient: actorTexts.apiClient(name), system: actorTexts.system }[actor.kind]
   }
 
-  const describeRequester = ({ id, onBehalfOf }: Pick<Schemas['Requester'], 'id' | 'onBehalfOf'>): string =>
-    actorTexts.requester({ id: markName(id), onBehalfOf: onBehalfOf && markName(onBehalfOf) })
+  const describeRequester = ({ id, name, onBehalfOf }: Omit<Schemas['Requester'], 'kind'>): string =>
+    actorTexts.requester({ id: markName(id), name: name && markName(name), onBehalfOf: onBehalfOf && markName(onBehalfOf) })
 
   const summarizeOwnerChange = ({ data: { from, to = '' }, actor, source }: DescribedEvent, who: string): string => {
     if (source === 'reconciliation') {

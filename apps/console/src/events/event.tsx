@@ -1,5 +1,5 @@
 import { useParams } from '@tanstack/react-router'
-import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import { formatCredential, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../components/inline.js'
@@ -77,7 +77,10 @@ const ActorItems = ({ event }: { readonly event: DescribedEvent }) => {
   return (
     <>
       {requester && (
-        <DescriptionItem name={operations.requestedBy} value={texts.credential(requester.id, userMenu.kinds[requester.kind])} />
+        <DescriptionItem
+          name={operations.requestedBy}
+          value={texts.credential(formatCredential(requester), userMenu.kinds[requester.kind])}
+        />
       )}
       <DescriptionItem name={fields.onBehalfOf} value={requester?.onBehalfOf} />
       {(isVendorAccount || !requester) && (

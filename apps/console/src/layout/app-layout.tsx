@@ -1,7 +1,7 @@
 import { Link, Navigate, Outlet, useLocation } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { useHasScope, useSession } from '../api/session.js'
-import { QueryResult, Notice } from '../components/page.js'
+import { Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import logoUrl from '../icon.svg'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -10,17 +10,18 @@ import { GlobalSearch } from './global-search.js'
 import { HealthIndicator } from './health-indicator.js'
 import { Navigation, useMenuPages } from './navigation.js'
 import { listPageScopes } from './page-scopes.js'
-import { SignInPage } from './sign-in.js'
+import { RequireSession } from './require-session.js'
 import { UserMenu } from './user-menu.js'
 
 /** The layout around every page. Without a session, it renders only the sign-in form. */
 export const AppLayout = () => (
-  <QueryResult query={useSession()}>
-    {(session) => (session.user ? <SignedInLayout isSandbox={session.sandbox} /> : <SignInPage session={session} />)}
-  </QueryResult>
+  <RequireSession>
+    <SignedInLayout />
+  </RequireSession>
 )
 
-const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
+const SignedInLayout = () => {
+  const isSandbox = useSession()?.sandbox
   const texts = useUiStrings().layout
   const hasScope = useHasScope()
   const { pathname } = useLocation()
@@ -56,14 +57,14 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
 
 /** Redirects to the first page that the user is allowed to see. */
 export const HomeRedirect = () => {
-  const texts = useUiStrings().states
+  const { states: texts, signIn } = useUiStrings()
   const [first] = useMenuPages()
   const { pathname } = useLocation()
   // The router keeps rendering this route until the next page has loaded. Another redirect would undo a click on the menu.
   if (pathname !== '/') {
     return null
   }
-  return first ? <Navigate to={first.to} replace /> : <Notice title={texts.forbidden} />
+  return first ? <Navigate to={first.to} replace /> : <Notice title={texts.forbidden}>{signIn.noRole}</Notice>
 }
 
 /**

@@ -1,5 +1,6 @@
 import { BookOpen, ChevronDown, LogOut } from 'lucide-react'
 import { useState } from 'react'
+import { formatCredential } from '#room'
 import { withBasePath } from '../api/client.js'
 import { useSession, useSignOut } from '../api/session.js'
 import { Select } from '../components/form.js'
@@ -11,7 +12,7 @@ import { getTimeZoneName, listTimeZoneChoices } from '../preferences/time-zone.j
 /** The menu that shows the signed-in user, their scopes, and the language and time zone settings. */
 export const UserMenu = () => {
   const { userMenu: texts, keys } = useUiStrings()
-  const user = useSession().data?.user
+  const user = useSession()?.user
   const signOut = useSignOut()
   const [isOpen, setOpen] = useState(false)
   if (!user) {
@@ -20,16 +21,16 @@ export const UserMenu = () => {
   return (
     <>
       <button type="button" className="plain user" popoverTarget="viewer">
-        <Avatar account={user.id} />
+        <Avatar account={user.name ?? user.id} />
         <span className="cut">
-          <small>{texts.signedInAs}</small> <strong className="cut">{user.id}</strong>
+          <small>{texts.signedInAs}</small> <strong className="cut">{user.name ?? user.id}</strong>
         </span>
         <ChevronDown />
       </button>
       <div id="viewer" popover="auto" onBeforeToggle={({ newState }) => setOpen(newState === 'open')}>
         <div className="stack">
           <p>
-            <strong className="line">{user.id}</strong>
+            <strong className="line">{formatCredential(user)}</strong>
             <span className="quiet small">
               <span className="line">{texts.kinds[user.kind]}</span>
               {texts.sessionExpires} <Time at={user.expiresAt} />

@@ -53,7 +53,7 @@ export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLab
     <>
       {requestedBy ? (
         <span className="line">
-          {texts.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}
+          {texts.requestedBy(requestedBy)}
           {attribution === 'ambiguous' && ` ${texts.ambiguous}`}
         </span>
       ) : actor.kind === 'account' ? (

@@ -1,4 +1,4 @@
-import type { RoomEvent } from '#room'
+import { formatCredential, type Requester, type RoomEvent } from '#room'
 
 export const eventsPageTexts = {
   eventTypes: {
@@ -103,9 +103,9 @@ export const eventsPageTexts = {
     reconciliation: ['Vendor check', '向服务商核对'],
   },
   actor: {
-    requestedBy: (id: string, onBehalfOf?: string) => [
-      onBehalfOf ? `Requested by ${id} on behalf of ${onBehalfOf}` : `Requested by ${id}`,
-      onBehalfOf ? `由 ${id} 代表 ${onBehalfOf} 请求` : `由 ${id} 请求`,
+    requestedBy: ({ onBehalfOf, ...credential }: Omit<Requester, 'kind'>) => [
+      `Requested by ${formatCredential(credential)}${onBehalfOf ? ` on behalf of ${onBehalfOf}` : ''}`,
+      `由 ${formatCredential(credential)} ${onBehalfOf ? `代表 ${onBehalfOf} ` : ''}请求`,
     ],
     ambiguous: ['(another request also matches)', '（也可能对应另一个请求）'],
     system: ['The vendor', '服务商'],
@@ -113,9 +113,9 @@ export const eventsPageTexts = {
     vendorAccount: ['Vendor account', '服务商账号'],
     credential: (id: string, kind: string) => [`${id} (${kind})`, `${id}（${kind}）`],
     unknown: ['Someone', '未知操作人'],
-    requester: ({ id, onBehalfOf }: { readonly id: string; readonly onBehalfOf?: string }) => [
-      onBehalfOf ? `${onBehalfOf} (through ${id})` : id,
-      onBehalfOf ? `${onBehalfOf}（通过 ${id}）` : id,
+    requester: ({ id, name, onBehalfOf }: Omit<Requester, 'kind'>) => [
+      onBehalfOf ? `${onBehalfOf} (through ${id})` : formatCredential({ id, name }),
+      onBehalfOf ? `${onBehalfOf}（通过 ${id}）` : formatCredential({ id, name }),
     ],
     apiClient: (id: string) => [`API client ${id}`, `API 客户端 ${id}`],
   },

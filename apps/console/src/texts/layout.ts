@@ -6,6 +6,16 @@ export const layoutTexts = {
     apiKey: ['API key', 'API 密钥'],
     signIn: ['Sign in', '登录'],
     withOidc: ['Sign in with your company account', '使用公司账号登录'],
+    ended: ['Your session has ended', '会话已结束'],
+    inputKept: [
+      'Sign in again to continue. Your input is kept unless you close this message.',
+      '请重新登录以继续。只要不关闭此提示，已填写的内容就会保留。',
+    ],
+    returnToTab: ['Sign-in opens in a new tab. Afterward, return to this tab.', '登录页面将在新标签页中打开，完成后请回到本标签页。'],
+    noRole: [
+      'Ask an administrator to give you a role for Room Ledger, and then sign in again.',
+      '请联系管理员为您分配 Room Ledger 的角色，然后重新登录。',
+    ],
     sandboxHint: [
       'This is a sandbox. The sign-in link and API key were printed in the terminal at startup.',
       '这是沙箱环境。登录链接和 API 密钥已在启动时输出到终端。',

@@ -15,7 +15,7 @@ import {
 } from '#ledger'
 import { Coverage, getTrailEnd, getTrailSpan, readLookupSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
-import { isImported, maxTimestamp, selectNotableGaps, type TimeSpan, type Life, type PointInTimeFilter } from '#room'
+import { formatCredential, isImported, maxTimestamp, selectNotableGaps, type TimeSpan, type Life, type PointInTimeFilter } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -83,7 +83,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       checkpoint: isRefusal(checkpoint) ? undefined : checkpoint.note,
       restores: await readRestores(this.store),
       generatedAt,
-      generatedFor: requester.onBehalfOf === undefined ? requester.id : `${requester.id} for ${requester.onBehalfOf}`,
+      generatedFor: requester.onBehalfOf === undefined ? formatCredential(requester) : `${requester.id} for ${requester.onBehalfOf}`,
     })
   }
 

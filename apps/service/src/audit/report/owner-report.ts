@@ -2,7 +2,7 @@ import { createHash, hash } from 'node:crypto'
 import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
 import { toTimeSpan } from '#ledger/coverage'
-import { describeOwnerGaps, type GapSpan, type PointInTimeFilter } from '#room'
+import { formatCredential, describeOwnerGaps, type GapSpan, type PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
@@ -215,4 +215,4 @@ Alternatively, download <code>/v1/audit/export?roomId=${encodeURIComponent(roomI
 const uncoveredWarning = html`<p class="verdict broken">This report is not covered by a checkpoint, because signing is suspended. Either the checkpoint sink cannot be read, or the ledger has lost or changed events, for example because a backup was restored.</p>`
 
 const renderRestore = ({ number, recordedAt, requestedBy, reason }: RestoreRecord, formatTimes: (text: string) => string): Html =>
-  html`<p>The ledger may lack events, because it was restored. Restore ${number} was acknowledged by <bdi>${requestedBy.id}</bdi> at ${formatTimes(recordedAt)}. Reason: <bdi>${reason ?? 'erased'}</bdi></p>`
+  html`<p>The ledger may lack events, because it was restored. Restore ${number} was acknowledged by <bdi>${formatCredential(requestedBy)}</bdi> at ${formatTimes(recordedAt)}. Reason: <bdi>${reason ?? 'erased'}</bdi></p>`

@@ -1,0 +1,89 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { allScopes } from '../support/keys-file.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
+import { expectAccessible, getSubmitButton, setUpBrowserAndService } from './console.js'
+import { startIdentityProvider, tokenSeconds, type Employee } from './identity-provider.js'
+
+const agent: Employee = { sub: 'f3a1c9e2-7b4d', name: '<b>Maya</b>', roles: ['rooms:read', 'rooms:command'] }
+const outsider: Employee = { sub: '90d2e6b1-55aa', name: 'Noah', roles: [] }
+
+const clickSignIn = (page: Page) => page.getByRole('link', { name: 'Sign in with your company account' }).click()
+const identifyAs = async (page: Page, { sub }: Employee) => {
+  await page.getByLabel('Employee').fill(sub)
+  await page.getByRole('button', { name: 'Continue' }).click()
+  await page.getByRole('button', { name: /^Signed in as/ }).waitFor()
+}
+const getStatus = (page: Page, path: string) => page.evaluate(async (url) => (await fetch(url)).status, path)
+
+withRequiredPrograms(['chromium'], 'company sign-in', () => {
+  describe('signing in at oidc-provider', { timeout: 300_000 }, () => {
+    const setup = setUpBrowserAndService()
+    let provider: Awaited<ReturnType<typeof startIdentityProvider>>
+    const restart = (env: Record<string, string>) => setup.world.restart({ PORT: new URL(setup.world.url).port, ...provider.env, ...env })
+    beforeAll(async () => {
+      provider = await startIdentityProvider(setup.world.url, [agent, outsider])
+      await restart({ OIDC_PERMISSIONS_CLAIM: 'roles', OIDC_SCOPE: 'profile offline_access admin' })
+    })
+    afterAll(() => provider.close())
+
+    const signIn = async (employee: Employee, path = '/') => {
+      const page = await setup.browser.open()
+      await page.context().clearCookies()
+      await page.goto(setup.world.url + path)
+      await clickSignIn(page)
+      await identifyAs(page, employee)
+      return page
+    }
+    const fillTransferDialog = async (roomId: string) => {
+      await createRoomSteps(setup.world).prepare('change-owner', roomId)
+      const page = await signIn(agent, `/rooms/${roomId}`)
+      await page.getByRole('button', { name: 'Change owner' }).click()
+      await page.getByLabel('New owner').fill('ben')
+      await page.getByLabel('Reason').fill('T-4711')
+      return page
+    }
+    const expectTransfer = async (page: Page) => {
+      await getSubmitButton(page).click()
+      const trail = page.getByRole('region', { name: 'Owner trail' })
+      await trail.getByText(`Requested by ${agent.name} (${agent.sub})`).waitFor()
+      expect(await trail.textContent()).toContain('T-4711')
+    }
+
+    it('renews the session while a dialog is open, and names the person', async () => {
+      await using page = await fillTransferDialog('renewed')
+      await sleep(2 * tokenSeconds * 1000)
+      await expectTransfer(page)
+      expect(await page.getByRole('button', { name: /^Signed in as/ }).textContent()).toContain(agent.name)
+    })
+
+    it('locks out a disabled user within one token lifetime, and keeps the input until they sign in again', async () => {
+      await using page = await fillTransferDialog('interrupted')
+      agent.isDisabled = true
+      await sleep(tokenSeconds * 1000)
+      expect(await getStatus(page, '/v1/rooms')).toBe(401)
+      await page.getByRole('dialog', { name: 'Your session has ended' }).waitFor()
+      await expectAccessible(page)
+
+      agent.isDisabled = false
+      const [signInTab] = await Promise.all([page.context().waitForEvent('page'), clickSignIn(page)])
+      await identifyAs(signInTab, agent)
+      await signInTab.close()
+      await expectTransfer(page)
+    })
+
+    it('gives a user without a role nothing, although the token has the admin scope', async () => {
+      await using page = await signIn(outsider)
+      await page.getByText('Ask an administrator to give you a role').waitFor()
+      expect([await getStatus(page, '/v1/rooms'), await getStatus(page, '/v1/keys')]).toEqual([403, 403])
+    })
+
+    it('grants the requested scopes with the settings of earlier releases', async () => {
+      await restart({})
+      await using page = await signIn(outsider)
+      expect(await page.evaluate(async () => (await (await fetch('/session')).json()).user.scopes)).toEqual(allScopes)
+    })
+  })
+})
