@@ -128,6 +128,11 @@ describe.each(releases)('the public interface of release $release', ({ release, 
     expect(breaks.filter((difference) => !wasUnpublishedLimit(difference))).toEqual([])
   })
 
+  it('still has the names of all of its schemas, which clients use as type names', () => {
+    const listSchemaNames = (api) => Object.keys(api.components.schemas)
+    expect(findMissing(listSchemaNames(read('openapi.json')), listSchemaNames(currentApi))).toEqual([])
+  })
+
   it('has event schemas that remain compatible with the current schemas', () => {
     expect(findEventBreaks(offered.schemas, withoutErasedText(currentSchemas))).toEqual([])
   })

@@ -8,6 +8,7 @@ import { findCompletenessRules } from '../src/completeness/route-rules.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
 import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
 import { expiredBeforeSchema, inboxBacklogSchema } from './completeness.js'
+import { addFormerResponseNames } from './former-names.js'
 import { responseHeaders, tagDescriptions } from './operations.js'
 import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
 
@@ -92,6 +93,10 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     }),
   )
   callback.requestBody = callbackRequestBody
+  addFormerResponseNames(
+    Object.values(paths).flatMap((path) => Object.values(path) as OpenApiOperation[]),
+    named,
+  )
   return {
     ...document,
     paths,

@@ -64,7 +64,7 @@ const describeRoute = (
     body: requestBody && { except: queryNames },
     isStream: mediaTypes.some((type) => streamedMediaTypes.includes(type)) || undefined,
     mediaTypes: mediaTypes.join() === 'application/json' ? undefined : mediaTypes,
-    field: (jsonSchema?.$ref ? schemas[jsonSchema.$ref.split('/').at(-1)!] : jsonSchema)?.required?.[0],
+    field: resolveSchema(jsonSchema, schemas)?.required?.[0],
   }
 }
 
@@ -80,3 +80,6 @@ const renderEventData = async (eventSchemas: EventSchemas): Promise<string> => {
   const document = { openapi: '3.1.0', info: { title: 'Events', version: '1' }, components: { schemas } }
   return astToString(await openapiTS(JSON.stringify(document).replaceAll('#/definitions/', '#/components/schemas/')))
 }
+
+const resolveSchema = (schema: Schema | undefined, schemas: Readonly<Record<string, Schema>>): Schema | undefined =>
+  schema?.$ref ? resolveSchema(schemas[schema.$ref.split('/').at(-1)!], schemas) : schema

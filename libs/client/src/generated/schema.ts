@@ -585,7 +585,7 @@ export interface paths {
     put?: never
     /**
      * Acknowledge that events were lost, and resume signing
-     * @description The service stops signing checkpoints if the log is no longer consistent with an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. The response is 409 if there is nothing to acknowledge.
+     * @description The service stops signing checkpoints if the log is no longer consistent with an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. Without `lostSince`, the response is 409 if there is nothing to acknowledge.
      */
     post: operations['acknowledgeRestore']
     delete?: never
@@ -1748,6 +1748,11 @@ export interface components {
     RestoreBody: {
       /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
       reason: string
+      /**
+       * Format: date-time
+       * @description When the restored copy was made. Records the restore even if it was not detected, with a coverage gap from this time until now, and pauses retention. Unix milliseconds are also accepted.
+       */
+      lostSince?: string
     }
     ReviewsBody: {
       /** @description What the reviewer found. At most 500 characters. */
@@ -4496,6 +4501,9 @@ export interface components {
       /** @description Present if the command was recorded as an operation before it was rejected. */
       operationId?: string
     }
+    AcknowledgeEventsAnswer: components['schemas']['ConsumerPosition']
+    SeekConsumerAnswer: components['schemas']['ConsumerPosition']
+    DriftState: components['schemas']['DriftReport']
   }
   responses: {
     /** @description Invalid request */
@@ -4902,6 +4910,8 @@ export interface components {
      * @example 1
      */
     'Ledger-Brief-Restarts': number
+    /** @description The period whose gaps were counted, as `from/to`. Pass both to `GET /v1/coverage`, except for `..`, which is an open end. */
+    'Ledger-Coverage-Period': string
     /**
      * @description When coverage was first recorded, if `from` or `at` is earlier.
      * @example 2025-12-26T17:29:16.000Z
@@ -5888,6 +5898,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -6544,7 +6555,7 @@ export interface operations {
            *       "decision": null
            *     }
            */
-          'application/json': components['schemas']['DriftReport']
+          'application/json': components['schemas']['DriftState']
         }
       }
       400: components['responses']['invalid-request']
@@ -6911,6 +6922,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7059,6 +7071,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7145,6 +7158,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7762,6 +7776,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7818,6 +7833,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7886,6 +7902,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -7986,6 +8003,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -8204,6 +8222,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -8267,6 +8286,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
@@ -9698,7 +9718,7 @@ export interface operations {
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
-          'application/json': components['schemas']['ConsumerPosition']
+          'application/json': components['schemas']['AcknowledgeEventsAnswer']
         }
       }
       400: components['responses']['invalid-request']
@@ -9753,7 +9773,7 @@ export interface operations {
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
-          'application/json': components['schemas']['ConsumerPosition']
+          'application/json': components['schemas']['SeekConsumerAnswer']
         }
       }
       400: components['responses']['invalid-request']
