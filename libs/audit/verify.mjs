@@ -4,7 +4,7 @@
 var hash = (algorithm, data, encoding) => createHash(algorithm).update(data).digest(encoding === "buffer" ? void 0 : encoding);
 import { parseArgs } from "node:util";
 import { createHash, createPublicKey, verify } from "node:crypto";
-import { createReadStream, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { isUtf8 } from "node:buffer";
 // \0rolldown/runtime.js
 var __create = Object.create;
@@ -4051,7 +4051,7 @@ var verifyExportFile = async (path, options, runWithProgress = withoutProgress) 
 	if (language !== "en" && language !== "zh") throw new UserError("--language must be en or zh");
 	try {
 		const trusted = readTrustOptions(options);
-		const files = await findEvidenceFiles([openInputFile(path)]);
+		const files = await findEvidenceFiles(listInputPaths(path).map(openInputFile));
 		const verdict = await runWithProgress("Verifying", files.exportFile.size, (advance) => verifyEvidence(files, trusted, advance));
 		if (csv !== void 0 && verdict.ok) saveCsv(csv, verdict);
 		const { headline, sections } = buildReport(verdict, language, allOwnerChanges ? Infinity : defaultMaxRows);
@@ -4070,6 +4070,13 @@ var readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }) =
 });
 /** The value of `--key` is either a file name or the public key itself, in its one-line form (a verifier string). */
 var readKey = (key) => /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key) ? key : readFileOption(["--key", key]);
+/** Some programs extract an archive into a directory of its own. */
+var maxDirectoryDepth = 2;
+/** Returns the files in a directory, or else the path itself. Paths are joined with `/`, as in an archive. */
+var listInputPaths = (path, depth = 0) => {
+	if (path === "-" || !existsSync(path) || !statSync(path).isDirectory()) return [path];
+	return (depth < maxDirectoryDepth ? readdirSync(path).map((name) => `${path}/${name}`) : []).filter((entry) => existsSync(entry)).flatMap((entry) => listInputPaths(entry, depth + 1));
+};
 /** @param path a path, or `-` for standard input */
 var openInputFile = (path) => {
 	if (path === "-") return {
@@ -4121,7 +4128,7 @@ var alignColumns = (rows) => {
 };
 // apps/cli/src/verifier.ts
 var usage = `node verify.mjs FILE [options]
-  FILE: an evidence ZIP file, an NDJSON export, or - for an export on standard input
+  FILE: an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input
   --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
   --checkpoint FILE: an older checkpoint that the export must be consistent with
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one

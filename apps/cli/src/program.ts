@@ -205,7 +205,7 @@ export const createProgram = (): Command => {
   program
     .command('verify')
     .description('Verify offline that an export is authentic and unmodified. See docs/how-to/verify-an-export.md')
-    .argument('<export>', 'an evidence ZIP file, an NDJSON export, or - for an export on standard input')
+    .argument('<export>', 'an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input')
     .option('--key <key>', "the ledger's public key: a verifier string, or a file that contains one or a PEM key (default: the ZIP file's)")
     .option('--checkpoint <file>', 'an older checkpoint that the export must be consistent with')
     .option('--rotations <file>', 'the response of GET /v1/audit/public-keys, which links an old key to the current one')

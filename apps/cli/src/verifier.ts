@@ -5,7 +5,7 @@ import { verifyExportFile } from './verify.js'
 // The standalone version of `room-ledger verify`. `npm run verifier` bundles it into one file that needs only Node.
 
 const usage = `node verify.mjs FILE [options]
-  FILE: an evidence ZIP file, an NDJSON export, or - for an export on standard input
+  FILE: an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input
   --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
   --checkpoint FILE: an older checkpoint that the export must be consistent with
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one

@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, statSync, writeFileSync } from 'node:fs'
+import { createReadStream, existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import {
   buildReport,
   describeFailure,
@@ -46,7 +46,7 @@ export const verifyExportFile = async (path: string, options: VerifyOptions, run
   }
   try {
     const trusted = readTrustOptions(options)
-    const files = await findEvidenceFiles([openInputFile(path)])
+    const files = await findEvidenceFiles(listInputPaths(path).map(openInputFile))
     const verdict = await runWithProgress('Verifying', files.exportFile.size, (advance) => verifyEvidence(files, trusted, advance))
     if (csv !== undefined && verdict.ok) {
       saveCsv(csv, verdict)
@@ -70,6 +70,18 @@ const readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }:
 
 /** The value of `--key` is either a file name or the public key itself, in its one-line form (a verifier string). */
 const readKey = (key: string): string => (/^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key) ? key : readFileOption(['--key', key]))
+
+/** Some programs extract an archive into a directory of its own. */
+const maxDirectoryDepth = 2
+
+/** Returns the files in a directory, or else the path itself. Paths are joined with `/`, as in an archive. */
+const listInputPaths = (path: string, depth = 0): readonly string[] => {
+  if (path === '-' || !existsSync(path) || !statSync(path).isDirectory()) {
+    return [path]
+  }
+  const entries = depth < maxDirectoryDepth ? readdirSync(path).map((name) => `${path}/${name}`) : []
+  return entries.filter((entry) => existsSync(entry)).flatMap((entry) => listInputPaths(entry, depth + 1))
+}
 
 /** @param path a path, or `-` for standard input */
 const openInputFile = (path: string): InputFile => {
