@@ -11,7 +11,7 @@ import { checkInbox } from './check-inbox.js'
 import { checkRetentionPause } from './check-retention-pause.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
-import { checkReadModels } from './check-read-models.js'
+import { checkRunningService } from './check-running-service.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
 import {
@@ -104,7 +104,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   }
   yield* checkInbox(settings)
   yield* await checkEventStore(settings)
-  yield* await checkReadModels(settings)
+  yield* await checkRunningService(settings, inSandbox)
   yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkRetention(settings)
   yield* await checkProductionChecklist(settings)

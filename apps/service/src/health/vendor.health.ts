@@ -1,8 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { LiveEngineClient } from '#live-engine'
 import type { HealthCheck, HealthResult } from '#platform'
+import { fingerprintCredentials, type Settings } from '#platform/settings'
 import { memoizeWithTtl } from '../common/single-flight.js'
-import { LIVE_ENGINE } from '../infrastructure/tokens.js'
+import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent vendor calls. */
 const probeTtlMs = 2_000
@@ -14,7 +15,10 @@ export class VendorHealthCheck implements HealthCheck {
   readonly informational = true
   private readonly probe = memoizeWithTtl(probeTtlMs, () => this.liveEngine.inBackground().getRoomInfo({ roomId: 'room-ledger-health' }))
 
-  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient) {}
+  constructor(
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
 
   async check(): Promise<HealthResult> {
     const { outcome } = await this.probe()
@@ -22,6 +26,7 @@ export class VendorHealthCheck implements HealthCheck {
     // The vendor's error message is left out, because the readiness endpoint is public.
     const fault = configurationFault && { errorCode: configurationFault.errorCode, at: configurationFault.at }
     const ok = outcome === 'ok' || outcome === 'refused'
-    return { ok, detail: { outcome: ok ? 'ok' : outcome, breaker, ...(fault && { configurationFault: fault }) } }
+    const credentialsFingerprint = fingerprintCredentials(this.settings.live)
+    return { ok, detail: { outcome: ok ? 'ok' : outcome, breaker, credentialsFingerprint, ...(fault && { configurationFault: fault }) } }
   }
 }

@@ -2,6 +2,7 @@
 export { ApiKeysFileError, openApiKeys, parseApiKeys, type ApiKeys, type ApiKeySummary } from '../auth/api-keys.js'
 export { scopes } from '../auth/credential.js'
 export { getLocalUrl } from './addresses.js'
+export { fingerprintCredentials } from './credentials-fingerprint.js'
 export { maxBodyBytes } from '../http/body-limit.js'
 export { makeOutputNonBlocking } from '../observability/non-blocking-output.js'
 export { escapeControlCharacters } from '../observability/escape-control-characters.js'

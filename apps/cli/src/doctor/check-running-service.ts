@@ -1,0 +1,71 @@
+import { existsSync } from 'node:fs'
+import { getReadModelFilePath } from '#index/derived'
+import { fingerprintCredentials, getLocalUrl, type Settings } from '#platform/settings'
+import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
+import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
+
+const titles = { directory: 'The room index', tree: 'The Merkle tree' }
+
+interface CheckDetail {
+  readonly stuckAt?: { readonly stream: string | null; readonly position: string }
+  readonly credentialsFingerprint?: string
+}
+
+/** The results of the service's readiness checks, by name. */
+type ReadinessDetails = Readonly<Record<string, CheckDetail>>
+
+/** Checks what only the running service knows. Returns no findings if no service is using `DATA_DIR`. */
+export const checkRunningService = async (
+  { dataDir, host, port, live }: Settings,
+  inSandbox: boolean,
+): Promise<readonly DoctorFinding[]> => {
+  if (!isInUse(getReadModelFilePath(dataDir, 'directory'))) {
+    return []
+  }
+  const url = `${getLocalUrl(host, port)}/health/ready`
+  const readiness = (await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })
+    .then((response) => response.json())
+    .catch(() => undefined)) as { readonly details?: ReadinessDetails } | undefined
+  const details = readiness?.details
+  if (!details) {
+    return [createSkippedFinding('read models', `not checked, because no service is ready at ${url}`)]
+  }
+  return inSandbox ? checkReadModels(details) : [...checkReadModels(details), compareCredentials(details, live)]
+}
+
+const compareCredentials = (details: ReadinessDetails, live: Settings['live']): DoctorFinding => {
+  const fingerprint = details['vendor']?.credentialsFingerprint
+  if (fingerprint === undefined) {
+    return createSkippedFinding('service', 'its credentials were not compared, because it is an older version or is waiting for the vendor')
+  }
+  return fingerprint === fingerprintCredentials(live)
+    ? createOkFinding('service', 'runs with the vendor credentials and callback secrets of these settings')
+    : createErrorFinding(
+        'service',
+        'the running service has other vendor credentials or callback secrets than these settings, such as LIVE_SECRET_KEY. Restart it to apply the settings',
+      )
+}
+
+const checkReadModels = (details: ReadinessDetails): readonly DoctorFinding[] => {
+  const findings = Object.entries(titles).flatMap(([name, title]) => {
+    const { stuckAt } = details[name] ?? {}
+    if (!stuckAt) {
+      return []
+    }
+    const location = `position ${stuckAt.position}${stuckAt.stream === null ? '' : `, in stream ${stuckAt.stream}`}`
+    return [createErrorFinding('read models', `${title} is stuck at ${location}. The service log has the cause`)]
+  })
+  return findings.length > 0 ? findings : [createOkFinding('read models', 'the room index and the Merkle tree follow the log')]
+}
+
+const isInUse = (file: string): boolean => {
+  if (!existsSync(`${file}-lock`)) {
+    return false
+  }
+  try {
+    lockSqliteFile(file)[Symbol.dispose]()
+    return false
+  } catch (error) {
+    return isSqliteBusyError(error)
+  }
+}
