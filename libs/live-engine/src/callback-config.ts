@@ -20,6 +20,7 @@ export interface CallbackRequirements {
   /** The service's public URL, without a trailing slash. Undefined if it is not configured. */
   readonly publicUrl?: string | undefined
   readonly callbackPathSecret: string | undefined
+  readonly previousCallbackPathSecret?: string | undefined
   /** The accepted signing tokens. If the list is empty, unsigned callbacks are accepted. */
   readonly callbackTokens: readonly string[]
   /** Additional callback types to store. Callbacks that report room changes are always stored. */
@@ -72,9 +73,11 @@ export const findCallbackConfigProblems = (
   if (path.length === 0 || (requirements.publicUrl ?? baseUrl) !== baseUrl) {
     return ['other-address']
   }
-  const { callbackPathSecret, callbackTokens } = requirements
+  const { callbackPathSecret, previousCallbackPathSecret = callbackPathSecret, callbackTokens } = requirements
   const problems: Readonly<Record<Exclude<CallbackConfigProblem, 'off' | 'other-address'>, boolean>> = {
-    'other-path-secret': normalizedUrl !== buildCallbackUrl(baseUrl, callbackPathSecret),
+    'other-path-secret': [callbackPathSecret, previousCallbackPathSecret].every(
+      (secret) => normalizedUrl !== buildCallbackUrl(baseUrl, secret),
+    ),
     'commands-missing': findMissingCommands(commands, requirements).length > 0,
     unsigned: callbackTokens.length > 0 && token === undefined,
     'other-token': callbackTokens.length > 0 && token !== undefined && !callbackTokens.includes(token),

@@ -56,6 +56,7 @@ describe('loading the settings', () => {
         rateLimit: 200,
         callbackTokens: tokens,
         callbackPathSecret: undefined,
+        callbackProbe: false,
         callbackInboxBytes: 1024 ** 3,
         callbackKeep: [],
         recordOnAir: false,
@@ -121,7 +122,11 @@ describe('loading the settings', () => {
     // The vendor accepts 1 to 128 bytes (Tencent Cloud document 647/69528). The service also requires at least 16.
     ['LIVE_CALLBACK_TOKEN', ['x'.repeat(16), 'x'.repeat(128)], ['x'.repeat(15), 'x'.repeat(129), `${'x'.repeat(16)},${'ü'.repeat(65)}`]],
     ['LIVE_CALLBACK_UNSIGNED', ['allow'], ['yes', 'true']],
-    ['LIVE_CALLBACK_PATH_SECRET', ['aZ09._~-aZ09._~-', 'YWJjYWJjYWJjYWJj=='], ['a/b', 'a b', 'a?b', 'x'.repeat(129)]],
+    [
+      'LIVE_CALLBACK_PATH_SECRET',
+      ['aZ09._~-aZ09._~-', 'YWJjYWJjYWJjYWJj=='],
+      ['a/b', 'a b', 'a?b', ',', 'aZ09._~-aZ09._~-,', 'x'.repeat(129)],
+    ],
     [
       'LIVE_CALLBACK_ALLOWED_IPS',
       ['10.0.0.1', '10.0.0.0/8, 2001:db8::/32', '0.0.0.0/0'],

@@ -10,7 +10,8 @@ import { isIpInRanges, Problem, type ProblemOptions, type Settings } from '#plat
 export type SenderVerifier = (request: FastifyRequest) => VerifiedSender
 
 export const createSenderVerifier = (settings: Settings['live']): SenderVerifier => {
-  const { callbackAllowedIps, callbackPathSecret } = settings
+  const { callbackAllowedIps, callbackPathSecret, previousCallbackPathSecret } = settings
+  const pathSecrets = [callbackPathSecret ?? '', previousCallbackPathSecret].filter((secret) => secret !== undefined)
   const verifyQuery = createCallbackVerifier(settings)
   return ({ ip, params, query }) => {
     if (callbackAllowedIps && !isIpInRanges(callbackAllowedIps, ip)) {
@@ -18,7 +19,7 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
       throw new Problem({ type: 'forbidden', detail: 'Callbacks from this address are not accepted.' })
     }
     const { pathSecret = '' } = params as { readonly pathSecret?: string }
-    if (!secretsMatch(callbackPathSecret ?? '', pathSecret)) {
+    if (!pathSecrets.some((secret) => secretsMatch(secret, pathSecret))) {
       throw new Problem({ type: 'forbidden', detail: 'Callbacks are not accepted at this path.' })
     }
     const sender = verifyQuery(query as Readonly<Record<string, unknown>>, Date.now())

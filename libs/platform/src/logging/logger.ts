@@ -21,6 +21,7 @@ const secretNames = [
   'secretKey',
   'callbackTokens',
   'callbackPathSecret',
+  'previousCallbackPathSecret',
 ] as const
 
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi

@@ -44,7 +44,8 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
       'is required. Enable callback authentication at the vendor, or set LIVE_CALLBACK_UNSIGNED=allow to accept unsigned callbacks',
     )
   }
-  const callbackPathSecret = secret('LIVE_CALLBACK_PATH_SECRET')
+  // Not `secretList`, which would read a lone comma as no secret at all.
+  const pathSecrets = secret('LIVE_CALLBACK_PATH_SECRET')?.split(/\s*[,\n]\s*/) ?? []
   const reportWeakSecrets = (variable: string, secrets: readonly string[]): void => {
     const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((message) => message !== undefined)
     if (weakness !== undefined) {
@@ -59,15 +60,13 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
   if (vendorUrl && !isLoopback(vendorUrl) && exampleSecrets.has(secretKey)) {
     reportWeakSecrets('LIVE_SECRET_KEY', [secretKey])
   }
-  if (callbackPathSecret !== undefined) {
-    if (/^[\w.~=+-]{1,128}$/.test(callbackPathSecret)) {
-      reportWeakSecrets('LIVE_CALLBACK_PATH_SECRET', [callbackPathSecret])
-    } else {
-      report(
-        'LIVE_CALLBACK_PATH_SECRET',
-        'must be at most 128 characters and contain only letters, digits, and . _ ~ = + - (it is part of a URL)',
-      )
-    }
+  if (pathSecrets.length <= 2 && pathSecrets.every((pathSecret) => /^[\w.~=+-]{1,128}$/.test(pathSecret))) {
+    reportWeakSecrets('LIVE_CALLBACK_PATH_SECRET', pathSecrets)
+  } else {
+    report(
+      'LIVE_CALLBACK_PATH_SECRET',
+      'must be at most 128 characters and contain only letters, digits, and . _ ~ = + - (it is part of a URL). During a rotation, write NEW,OLD',
+    )
   }
 
   const callbackProbe = choice('LIVE_CALLBACK_PROBE', 'false', ['true', 'false']) === 'true'
@@ -85,7 +84,9 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     rateLimit: integer('LIVE_RATE_LIMIT', 200, 1, 10_000),
     /** The tokens that callbacks may be signed with. The list can be empty only if LIVE_CALLBACK_UNSIGNED allows unsigned callbacks. */
     callbackTokens,
-    callbackPathSecret,
+    callbackPathSecret: pathSecrets[0],
+    /** Also accepted, until the vendor has switched to the new URL. */
+    previousCallbackPathSecret: pathSecrets[1],
     /** Whether to send a test callback through the public URL after a quiet minute. */
     callbackProbe,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
