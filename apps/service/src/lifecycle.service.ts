@@ -7,6 +7,7 @@ import { Coverage } from '#ledger/coverage'
 import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger } from '#platform'
+import { KeyChangeRecorder } from './audit/key-change-recorder.service.js'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
 import { ArrivalService } from './callbacks/arrival.service.js'
 import { CallbackGateway } from './callbacks/callback-gateway.js'
@@ -68,6 +69,7 @@ export class LifecycleService {
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,
     @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
+    private readonly keyChanges: KeyChangeRecorder,
   ) {}
 
   /**
@@ -92,7 +94,8 @@ export class LifecycleService {
       this.gateway.intake.start(this.receiver)
       await withTimeout(startupDrainTimeoutMs, () => this.gateway.intake.flush()).catch(() => undefined)
 
-      // 5. Accept all requests.
+      // 5. Log the API keys, and then accept all requests.
+      await this.keyChanges.recordNow()
       const url = await http.listen()
       this.publicUrl.setListeningUrl(url)
       await this.coverage.start()
@@ -108,6 +111,7 @@ export class LifecycleService {
       this.readModelMonitor.start()
       this.checkpointSigner.start()
       this.deliveries.start()
+      this.keyChanges.start()
 
       this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)
       return url
@@ -164,6 +168,13 @@ export class LifecycleService {
     const webhooksStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stopWebhooks()).catch(() => undefined)
     this.feed.stop()
     setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
-    await Promise.all([this.arrival.stop(), this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), webhooksStopped])
+    await Promise.all([
+      this.arrival.stop(),
+      this.reconciler.stop(),
+      this.projectionWatchdog.stop(),
+      this.retention.stop(),
+      this.keyChanges.stop(),
+      webhooksStopped,
+    ])
   }
 }

@@ -12,7 +12,9 @@ import {
   type RecordedEvent,
 } from '#store'
 import { createApiClientEventMetadata, type EnvelopeContext } from './envelope.js'
+import { KeyChangeLog } from './key-change-log.js'
 import type { Refusal } from './refusal.js'
+import { toParameterName } from './stored-events/event-fields.js'
 import { accessLogStream, accessEventType } from './streams.js'
 
 /**
@@ -118,11 +120,14 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
     (automatic || !access.automatic) &&
     (by === undefined || access.requestedBy.id === by || access.requestedBy.name === by) &&
     (onBehalfOf === undefined || access.requestedBy.onBehalfOf === onBehalfOf) &&
-    (roomId === undefined || access.query['roomId'] === roomId || findRoomIdInPath(access) === roomId) &&
+    (roomId === undefined || hasRoomInQuery(access, roomId) || findRoomIdInPath(access) === roomId) &&
     (from === undefined || at >= from) &&
     (to === undefined || at < to)
   )
 }
+
+const hasRoomInQuery = ({ query }: AccessRecord, roomId: string): boolean =>
+  Object.entries(query).some(([name, value]) => toParameterName(name) === 'roomId' && value === roomId)
 
 const findRoomIdInPath = ({ route, path }: AccessRecord): string | undefined => {
   const segment = path.split('/')[route.split('/').indexOf('{roomId}')]
@@ -169,6 +174,8 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
       const data = status === undefined ? access : { ...access, status }
       await append(accessLogStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
     },
+
+    keyChanges: new KeyChangeLog(store, { sdkAppId, now }),
 
     /** Lists entries, newest first. With a selective filter, a page can be short or empty and still have a `nextCursor`. */
     list: async ({ limit, cursor, ...filter }: AccessFilter & PageRequest): Promise<AccessPage | Refusal> => {

@@ -69,3 +69,6 @@ export const bookkeepingStreams = [
 export const signOutStreamPrefix = 'signOut-'
 /** Followed by the ID of a console session. Instances on EventStoreDB use the stream to renew the session only once. */
 export const sessionGrantStreamPrefix = 'sessionGrant-'
+
+/** The versions of the API keys that the instances have seen. It tells them which changes the access log already has. */
+export const apiKeyChangesStream = 'apiKeyChanges'

@@ -99,8 +99,8 @@ export const auditTexts = {
     unreviewedCount: (count: number) => [`${pluralize(count, 'anomaly', 'anomalies')} to review`, `${formatNumber(count)} 个异常待审核`],
     accessLog: ['Access log', '访问日志'],
     accessLogDetail: [
-      'Shows who read audit data and who acted as an administrator. Viewing this log is also recorded.',
-      '谁查阅过审计内容、谁以管理员身份操作过。您的查阅也会被记录。',
+      'Shows who read audit data, downloaded earnings, or acted as an administrator, and when API keys changed. Viewing this log is also recorded.',
+      '谁查阅过审计内容、下载过收益数据或以管理员身份操作过，以及 API 密钥何时变更。您的查阅也会被记录。',
     ],
     accessLogLimits: [
       'Ordinary reads of a room, its history, or its owner trail are not logged. A search by room finds only requests that name it, not lists and downloads of a period that contain it.',
@@ -110,6 +110,12 @@ export const auditTexts = {
     request: ['Request', '请求'],
     /** Descriptions of the most common requests in the access log. Any other request is shown only by its route. */
     calls: {
+      'GET /v1/broadcasts': ['Downloaded broadcasts', '下载了直播场次'],
+      'GET /v1/broadcasts/summary': ['Downloaded broadcast totals', '下载了直播汇总'],
+      'FOUND /v1/keys': ['An existing API key was found', '发现了已有的 API 密钥'],
+      'ADDED /v1/keys': ['An API key was added', '添加了 API 密钥'],
+      'CHANGED /v1/keys': ['An API key was changed', '更改了 API 密钥'],
+      'REMOVED /v1/keys': ['An API key was removed', '删除了 API 密钥'],
       'GET /v1/audit/owner': ['Looked up an owner', '查询了房主'],
       'GET /v1/audit/owner-changes': ['Listed owner changes', '查看了房主变更'],
       'GET /v1/audit/activity': ['Listed a person’s activity', '查看了人员的操作记录'],

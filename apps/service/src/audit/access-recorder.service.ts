@@ -34,7 +34,10 @@ const consolePageRoutes = [
   '/v1/quarantine',
 ]
 
-/** Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope. Called by the route guard. */
+/**
+ * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, and for CSV downloads of
+ * broadcasts. Called by the route guard.
+ */
 @Injectable()
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
   readonly scopes: readonly Scope[] = ['audit:read', 'audit:hold', 'admin']

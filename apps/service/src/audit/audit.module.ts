@@ -15,6 +15,7 @@ import { EventLookupService } from './event-lookup.service.js'
 import { EvidenceController } from './evidence.controller.js'
 import { ExportStatementService } from './export-statement.service.js'
 import { ExportController } from './export.controller.js'
+import { KeyChangeRecorder } from './key-change-recorder.service.js'
 import { OwnerChangesController } from './owner-changes.controller.js'
 import { OwnerReportController } from './owner-report.controller.js'
 import { OwnerController } from './owner.controller.js'
@@ -72,6 +73,7 @@ import { VerifierController } from './verifier.controller.js'
     CheckpointsService,
     EventLookupService,
     ExportStatementService,
+    KeyChangeRecorder,
     RewriteWatcher,
 
     AcknowledgeRestoreHandler,
@@ -97,6 +99,6 @@ import { VerifierController } from './verifier.controller.js'
     ProveConsistencyHandler,
     ProveInclusionHandler,
   ],
-  exports: [ACCESS_LOG, CHECKPOINT_SIGNER, AccessRecorder, AuditHealthCheck],
+  exports: [ACCESS_LOG, CHECKPOINT_SIGNER, AccessRecorder, KeyChangeRecorder, AuditHealthCheck],
 })
 export class AuditModule {}

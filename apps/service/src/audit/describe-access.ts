@@ -1,4 +1,5 @@
 import { unescape } from 'node:querystring'
+import { getParameterKind } from '#ledger'
 import type { AuthenticatedRequest } from '#platform'
 
 /** The details of an HTTP request that are stored in the access log. */
@@ -27,7 +28,7 @@ const erasedPlaceholder = '[unknown]'
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
 /** The cursors of these lists encode a room ID, which an erasure could not find in the access log. */
-const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity', '/v1/audit/anomalies']
+const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity', '/v1/audit/anomalies', '/v1/broadcasts']
 
 /** Builds the access log entry for a request. The entry has a bounded size and contains no secrets. */
 export const describeAccess = ({ method, url, routeOptions, query, headers }: AuthenticatedRequest): AccessDescription => {
@@ -36,12 +37,20 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
     secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))
 
   const [path = ''] = url.split(/[?#]/)
-  const allParameters = Object.entries(query as Readonly<Record<string, unknown>>)
-  const parameters = allParameters.slice(0, maxParameters).map(([name, rawValue]) => {
-    const value = String(rawValue)
-    const encodesRoomId = name === 'cursor' && routesWithRoomInCursor.includes(routeOptions.url ?? '')
-    return { name, value: isSecret(name, value) || encodesRoomId ? redactedPlaceholder : value }
+  // An erasure matches whole values, so each value of a repeatable parameter gets its own name: `owner`, `owner[1]`, and so on.
+  const allParameters = Object.entries(query as Readonly<Record<string, unknown>>).flatMap(([name, value]) => {
+    const values = Array.isArray(value) && routeOptions.config?.repeatable?.includes(name) ? (value as unknown[]) : [value]
+    return values.map((item, index) => [index === 0 ? name : `${name}[${index}]`, item] as const)
   })
+  // A long list of owners must not push the period out of the entry.
+  const parameters = allParameters
+    .toSorted(([a], [b]) => Number(a.endsWith(']')) - Number(b.endsWith(']')))
+    .slice(0, maxParameters)
+    .map(([name, rawValue]) => {
+      const value = String(rawValue)
+      const encodesRoomId = name === 'cursor' && routesWithRoomInCursor.includes(routeOptions.url ?? '')
+      return { name, value: isSecret(name, value) || encodesRoomId ? redactedPlaceholder : value }
+    })
   const isTruncated =
     path.length > maxLength.path ||
     allParameters.length > maxParameters ||
@@ -66,9 +75,10 @@ export const maskErasedIdentifiers = async (
     const parameter = /^\{(\w+)\}$/.exec(routeSegments[index] ?? '')?.[1]
     return parameter !== undefined && (await mayBeErased(parameter, unescape(segment))) ? erasedPlaceholder : segment
   })
+  const isGrouping = (name: string): boolean => name === 'by' && getParameterKind(name, access.route) === 'other'
   const parameters = Object.entries(access.query).map(async ([name, value]): Promise<[string, string]> => [
     name,
-    value !== redactedPlaceholder && (await mayBeErased(name, value)) ? erasedPlaceholder : value,
+    value !== redactedPlaceholder && !isGrouping(name) && (await mayBeErased(name, value)) ? erasedPlaceholder : value,
   ])
   const [maskedSegments, maskedParameters] = await Promise.all([Promise.all(pathSegments), Promise.all(parameters)])
   return { ...access, path: maskedSegments.join('/'), query: Object.fromEntries(maskedParameters) }

@@ -19,7 +19,7 @@ import { summaryToCsv } from './summary-csv.js'
 
 @ApiTags('queries')
 @RequireScopes('rooms:read')
-@RouteFlags({ repeatable: ['roomId', 'owner'] })
+@RouteFlags({ repeatable: ['roomId', 'owner'], recordsCsv: true })
 @Controller('v1/broadcasts')
 export class BroadcastsController {
   constructor(

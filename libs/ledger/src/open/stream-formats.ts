@@ -11,6 +11,7 @@ import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
 import {
   accessEventType,
   accessLogStream,
+  apiKeyChangesStream,
   backupsStream,
   coverageStream,
   heartbeatStream,
@@ -159,6 +160,10 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
     'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
     [signOutStreamPrefix]: unaudited({ SessionEnded: {} }),
     [sessionGrantStreamPrefix]: unaudited({ RenewalStarted: {}, GrantSaved: { sealed: isString } }),
+    [apiKeyChangesStream]: unaudited({
+      ApiKeyChanged: { change: isString, entryId: isString, key: objectWith({ id: isString, scopes: arrayOf(isString) }) },
+      ApiKeyChangesLogged: {},
+    }),
     [restoreMarksStream]: unaudited({ LedgerRestored: {} }),
     [roomMovesStream]: unaudited({ FirstRoomMoved: {} }),
     feedConsumers: consumerRegistry,
@@ -176,6 +181,7 @@ export const nonRoomStreams: readonly string[] = [...streamFormats.keys(), 'rewr
 
 /** These streams can be long, and the ledger's state depends on their last events at most. */
 const historyStreams: readonly string[] = [
+  apiKeyChangesStream,
   accessLogStream,
   backupsStream,
   checkpointStreamName,

@@ -35,11 +35,19 @@ const parameterKinds = toKindMap({
   room: ['roomId'],
   'credential-filter': ['by'],
   other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
-    format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint`.split(/\s+/),
+    format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint
+    minSeconds wholeSeconds recordedSince include scopes mayActFor rotated`.split(/\s+/),
 })
 
+/** The access log numbers the further values of a repeated parameter, as in `owner[1]`. */
+export const toParameterName = (loggedName: string): string => loggedName.replace(/\[\d+\]$/, '')
+
+/** In the list of owner changes, `by` also selects vendor accounts. In the summary, it is a fixed word such as `day`. */
+const byKindsByRoute = toKindMap({ account: ['/v1/audit/owner-changes'], other: ['/v1/broadcasts/summary'] })
+
 /** Returns the kind of a path or query parameter in the access log. An unknown parameter can contain any text. */
-export const getParameterKind = (name: string): FieldKind => parameterKinds.get(name) ?? 'text'
+export const getParameterKind = (name: string, route = ''): FieldKind =>
+  (name === 'by' ? byKindsByRoute.get(route) : undefined) ?? parameterKinds.get(toParameterName(name)) ?? 'text'
 
 const mapEntries = (object: Json | undefined, map: (key: string, value: Json) => readonly [string, Json]): JsonObject =>
   Object.fromEntries(Object.entries(object as JsonObject).map(([key, value]) => map(key, value as Json)))
@@ -90,11 +98,9 @@ const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
     if (field !== 'query') {
       return [field, mapJson(value, field, undefined, map)]
     }
-    // In the list of owner changes, `by` also selects vendor accounts.
-    const isAccountFilter = (name: string): boolean => name === 'by' && data['route'] === '/v1/audit/owner-changes'
     const query = mapEntries(value, (name, text) => [
-      parameterKinds.has(name) ? name : map(name, 'text', `query.${name}`)!,
-      map(String(text), isAccountFilter(name) ? 'account' : getParameterKind(name), `query.${name}`),
+      parameterKinds.has(toParameterName(name)) ? name : map(name, 'text', `query.${name}`)!,
+      map(String(text), getParameterKind(name, String(data['route'])), `query.${name}`),
     ])
     return [field, query]
   })

@@ -7,6 +7,8 @@ import { scopes, type Credential, type Scope } from './credential.js'
 interface ApiKey {
   readonly credential: Credential
   readonly sha256: Buffer
+  /** Changes whenever the secret does. */
+  readonly fingerprint: string
 }
 
 /**
@@ -35,6 +37,7 @@ interface KeysFileOptions {
 export const openApiKeys = (file: string, options?: KeysFileOptions) => {
   let fingerprint = fingerprintFile(file)
   let keys = readKeysFile(file, options)
+  const newVersions = [keys]
   const lastUsedById = new Map<string, number>()
   return {
     /** Checks whether the file has changed since the last attempt to load it. */
@@ -43,7 +46,10 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
     reload: (): void => {
       fingerprint = fingerprintFile(file)
       keys = readKeysFile(file, options)
+      newVersions.push(keys)
     },
+    /** Returns each version of the file that was loaded since the last call, oldest first. */
+    takeNewVersions: (): (readonly ApiKey[])[] => newVersions.splice(0),
     /**
      * Finds the API key with this secret. Every key is compared in constant time, so timing reveals nothing about the secrets or their
      * order.
@@ -171,5 +177,6 @@ const parseKey = (entry: unknown, location: string): ApiKey => {
   if (typeof mayActFor !== 'boolean') {
     throw new ApiKeysFileError(`${location}: mayActFor must be true or false`)
   }
-  return { credential: { kind: 'apiKey', id, scopes: granted, mayActFor }, sha256: Buffer.from(sha256, 'hex') }
+  const secretHash = Buffer.from(sha256, 'hex')
+  return { credential: { kind: 'apiKey', id, scopes: granted, mayActFor }, sha256: secretHash, fingerprint: hash('sha256', secretHash) }
 }

@@ -64,7 +64,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     const isRecorded =
       typeof access === 'object' && ('oneOf' in access ? access.oneOf.every(isRecordedScope) : access.some(isRecordedScope))
     route.config = { ...route.config, effectiveAccess: configuredScope === undefined ? access : [configuredScope], isRecorded }
-    if (isRecorded) {
+    if (isRecorded || route.config.recordsCsv) {
       route.onSend = [awaitAccessLog, route.onSend ?? []].flat()
     }
   })
@@ -102,7 +102,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     request: AuthenticatedRequest,
     reply: FastifyReply,
     requiredScopes: RequiredScopes,
-    { keyInQuery, unbounded, isRecorded }: FastifyContextConfig,
+    { keyInQuery, unbounded, isRecorded, recordsCsv }: FastifyContextConfig,
   ): Promise<void> => {
     const rejection = await tryAuthenticate(request, reply, requiredScopes, keyInQuery)
     if (!unbounded) {
@@ -112,8 +112,8 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       if (options.onIdentified) {
         await options.onIdentified()
       }
-      if (isRecorded) {
-        await options.accessLog!.record(request, rejection)
+      if (isRecorded || (recordsCsv && (request.query as { readonly format?: unknown }).format === 'csv')) {
+        await options.accessLog?.record(request, rejection)
       }
     }
     if (rejection) {

@@ -4,6 +4,8 @@ import type { RouteAccess } from './credential.js'
 export interface RouteSettings {
   readonly access?: RouteAccess
   readonly keyInQuery?: boolean
+  /** Records requests with `format=csv` in the access log, whichever scope the route requires. */
+  readonly recordsCsv?: boolean
   /** Exempts the route from the limit on concurrent requests. Use it for routes that have their own limit or do not need one. */
   readonly unbounded?: boolean
   /** The handler receives the body as a Buffer. It must validate the body and the query string itself. */

@@ -1,4 +1,4 @@
-import { hash, randomBytes, randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
@@ -71,11 +71,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
   const revokedSessions = new LRUCache<string, true>({ maxSize: maxRevokedSessions, sizeCalculation: () => 1 })
   const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience].concat(oidc?.permissionsClaim ?? []))
 
-  /** Returns a fingerprint of an API key that changes whenever the key's secret does, or undefined if the key no longer exists. */
-  const getKeyFingerprint = (id: string): string | undefined => {
-    const key = apiKeys?.findById(id)
-    return key && hash('sha256', key.sha256)
-  }
+  const getKeyFingerprint = (id: string): string | undefined => apiKeys?.findById(id)?.fingerprint
 
   const toSessionOwner = ({ kind, id, name, scopes }: Credential): SessionOwner =>
     kind === 'apiKey' ? { kind, id, proof: getKeyFingerprint(id)! } : { kind, id, name, scopes, issuer: trustedIssuer }
