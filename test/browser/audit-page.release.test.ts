@@ -107,7 +107,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     })
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
-      const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
+      const page = await openConsoleAs('investigator', setup, '/audit/anomalies')
       await page.getByLabel('Type').selectOption('Gap in the owner trail')
       await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')

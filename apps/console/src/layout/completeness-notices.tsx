@@ -67,7 +67,7 @@ export const CompletenessNotices = () => {
           {(isBehind || backlog > 0) && <Button label={states.retry} onClick={() => refetch(isIncomplete)} />}
         </Notice>
       )}
-      {coveredSince && <p className="quiet small">{coverage.coveredSince(formatTime(coveredSince))}</p>}
+      {coveredSince && <p className="coverage-start quiet small">{coverage.coveredSince(formatTime(coveredSince))}</p>}
     </>
   )
 }
