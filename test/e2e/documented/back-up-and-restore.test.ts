@@ -126,6 +126,10 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     expect(recordedRooms.length).toBeGreaterThan(roomsBeforeBackup.length)
   })
 
+  it('the documented test verifies the backup while the service runs', async () => {
+    expect(await run(`backup=${await getBackupPath()}\n${await readCodeBlock(backupGuide, '--dry-run')}`)).toContain('can be restored')
+  })
+
   it('the documented restore recovers the backed-up rooms, and the service reports that checkpoint signing has stopped', async () => {
     await createRoomAtVendor('after')
     await saveCheckpoint('after-backup.txt')
@@ -167,15 +171,14 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     await expectExportToVerify('second.ndjson', 'Disk failure on ledger-1')
   })
 
-  it('the documented EventStoreDB backup copies the events into a file and verifies them', async () => {
+  it('the documented commands back up and restore a ledger on EventStoreDB', async () => {
     await stop('SIGTERM')
     const server = await startDouble()
-    const backupCommand = (await readCodeBlock(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
+    const onServer = `export EVENT_STORE_URL='${server.url}' from=${await getBackupPath()}`
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
-    expect(await run(backupCommand)).toContain('Verified')
-    // The file name has a resolution of one second.
-    expect(await run(`sleep 1\n${backupCommand}`)).toMatch(/ 0 already present[^]*Verified/)
+    expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, 'room-ledger backup /var')}`)).toContain('Backed up and verified')
+    expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, '--to-prefix')}`)).toMatch(/EVENT_STORE_PREFIX=restored1[^]*Recorded restore 3/)
     await server.close()
   })
 })
