@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -93,7 +93,6 @@ export const bootWithWrongClock = defineStep({
 export const backUp = defineStep({
   weight: 1,
   isBlocking: true,
-  isSqliteOnly: true,
   args: {},
   run: async (system, instance) => {
     const backup = { directory: join(system.directory, randomUUID()), snapshot: system.model.takeSnapshot(), checkpoint: system.checkpoint }
@@ -122,10 +121,26 @@ const repeatLostDecisions = async (system: System, instance: Instance): Promise<
   await system.call(instance, 'POST', '/v1/retention/resume', { reason: 'holds checked' })
 }
 
+const restoreFile = (system: System, instance: Instance, args: readonly string[], isLedgerLost: boolean) => {
+  if (isLedgerLost) {
+    globSync(join(instance.dataDir, 'room-ledger.db*')).forEach((file) => rmSync(file))
+  }
+  return instance.runCommand(...args, '--move-to', join(system.directory, randomUUID()))
+}
+
+const restoreToNewPrefix: typeof restoreFile = async ({ settings }, instance, args, isLedgerLost) => {
+  const prefix = `t${randomBytes(6).toString('hex')}`
+  if (isLedgerLost) {
+    settings['EVENT_STORE_PREFIX'] = prefix
+  }
+  const result = await instance.runCommand(...args, '--to-prefix', prefix)
+  settings['EVENT_STORE_PREFIX'] = prefix
+  return result
+}
+
 export const restore = defineStep({
   weight: 2,
   isBlocking: true,
-  isSqliteOnly: true,
   args: { afterCrash: fc.boolean() },
   run: async (system, instance, { afterCrash }) => {
     const { backup, model } = system
@@ -135,28 +150,20 @@ export const restore = defineStep({
     system.noteFault()
     if (afterCrash) {
       await crash.run(system, instance, { duration: 0 })
-    } else if (instance.mode === 'serving') {
-      await instance.stop()
+    }
+    for (const serving of system.instances.filter(({ mode }) => mode === 'serving')) {
+      await serving.stop()
     }
     await system.finishStepsInFlight()
-    // The model does not follow the undoing of an erasure or of an earlier restore, so the file is lost only if there is neither.
+    // The model does not follow the undoing of an erasure or of an earlier restore, so the ledger is lost only if there is neither.
     const isLedgerLost = afterCrash && model.erasures.size === 0 && model.restoreCount === 0
-    if (isLedgerLost) {
-      globSync(join(instance.dataDir, 'room-ledger.db*')).forEach((file) => rmSync(file))
-    }
-    const { code, stderr } = await instance.runCommand(
-      'restore',
-      backup.directory,
-      '--reason',
-      'drill',
-      '--move-to',
-      join(system.directory, randomUUID()),
-    )
+    const runRestore = system.engine === 'sqlite' ? restoreFile : restoreToNewPrefix
+    const { code, stderr } = await runRestore(system, instance, ['restore', backup.directory, '--reason', 'drill'], isLedgerLost)
     ensure('finishes', code === 0, `The restore failed: ${stderr}`)
     system.log('  restored')
     model.restore(backup.snapshot, system.inInbox)
     system.checkpoint = backup.checkpoint
-    system.faults.set(instance, 0)
+    system.instances.forEach((each) => system.faults.set(each, 0))
     if (isLedgerLost) {
       await repeatLostDecisions(system, instance)
     }

@@ -45,7 +45,7 @@ export const selectSilentInstances = (log: CoverageReader, ownInstance: string |
     .map((run) => ({ ...toSilentInstance(run), host: run.host, lastReportAt: new Date(run.until).toISOString() }))
 
 /** Asks all instances to report, and reads their reports until `isDone` returns true, for at most 5 s. Returns the request. */
-const requestReportsUntil = async (log: CoverageLog, isDone: (request: number) => boolean): Promise<number> => {
+export const requestReportsUntil = async (log: CoverageLog, isDone: (request: number) => boolean): Promise<number> => {
   const request = await log.requestReports()
   const deadline = performance.now() + reportRequestTimeoutMs
   do {

@@ -1,13 +1,10 @@
 // What backups and restores must know about the instances of a shared ledger. Every function can throw StoreUnavailableError.
-import { setTimeout as delay } from 'node:timers/promises'
-import { hasStoppedDrained, isInstanceSilent, reportRequestTimeoutMs, selectLatestRuns, type InstanceRun } from '#room'
+import { hasStoppedDrained, isInstanceSilent, selectLatestRuns, type InstanceRun } from '#room'
 import type { EventLog, EventStore } from '#store'
 import { CoverageLog, CoverageReader } from '../coverage/coverage-log.js'
 import { readInstanceFile } from '../coverage/instance-file.js'
-import { listOtherInstances, toSilentInstance, type SilentInstance } from '../coverage/other-instances.js'
+import { listOtherInstances, requestReportsUntil, toSilentInstance, type SilentInstance } from '../coverage/other-instances.js'
 import { readAtPosition } from './copy-erased-events.js'
-
-const pollIntervalMs = 100
 
 export const readLatestRuns = async (log: EventLog): Promise<readonly InstanceRun[]> => {
   const reader = new CoverageReader(log, Date.now)
@@ -32,12 +29,7 @@ export const findRunningInstances = async (store: EventStore): Promise<readonly 
   if (listOpenRuns().length === 0) {
     return []
   }
-  const request = await log.requestReports()
-  const deadline = performance.now() + reportRequestTimeoutMs
-  while (listOpenRuns().some(({ seen }) => seen < request) && performance.now() < deadline) {
-    await delay(pollIntervalMs)
-    await log.refresh()
-  }
+  const request = await requestReportsUntil(log, (revision) => listOpenRuns().every(({ seen }) => seen >= revision))
   return listOpenRuns().filter(({ seen }) => seen >= request)
 }
 
