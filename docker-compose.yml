@@ -322,7 +322,7 @@ volumes:
   audit-key:
   service-data:
   sandbox-data:
-  # For the cluster, back up node1-data to node3-data and cluster-audit-key, and the certificate authority if you want to keep it.
+  # A backup of the cluster's ledger does not include the certificate authority.
   node1-data:
   node2-data:
   node3-data:

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { listUnfinishedRewrites } from '#ledger'
 import { getRestoreDirectory, openStore } from '#ledger/open'
+import { readLatestRuns } from '#ledger/restore'
 import { loadSettings } from '#platform/settings'
 import { createNonRoomEvent } from '#store'
 import { downloadLedger } from '../../../apps/cli/src/backup/download-ledger.js'
@@ -94,6 +95,22 @@ it('carries holds, erasures, webhook changes, and used keys over to both instanc
   expect(await steps.verify('', lostCheckpoint)).toMatchObject({ code: 1, stdout: expect.stringContaining('Drill') })
   await second.stop()
   await expect(second.start({ EVENT_STORE_PREFIX: replacedPrefix })).rejects.toThrow(/outdated or different ledger/)
+})
+
+it('records the whole lost period, and which instances have stopped, before any instance starts', async () => {
+  const { backUp, recordOldBroadcast, restartBoth, restoreTo, connect } = await start()
+  await backUp()
+  await recordOldBroadcast('lost', 'benjamin')
+  const lostAt = Date.now()
+
+  await restartBoth(async () => {
+    await restoreTo()
+
+    const restored = await connect()
+    const gap = (await Array.fromAsync(restored.readStream('coverage'))).find(({ data }) => data.cause === 'restored')
+    expect(gap?.data.to).toBeGreaterThan(lostAt)
+    expect(await readLatestRuns(restored)).toMatchObject([{ cleanStop: true }, { cleanStop: true }])
+  })
 })
 
 it('keeps a series of backups, and tells every instance when the last one was made', async () => {

@@ -10,7 +10,7 @@ const describeHost = (name: string, url: string | undefined): string | undefined
 
 /** Names every other system that a service reaches if it starts with these settings and this ledger. */
 export const describeConnections = async (settings: Settings, ledger: EventLog): Promise<string> => {
-  const { audit, live, oidc, tracesEndpoint } = settings
+  const { audit, live, oidc, publicUrl, tracesEndpoint } = settings
   const sink = audit.checkpointSink && openCheckpointSink(audit.checkpointSink, audit.s3).name
   const webhooks = Array.from(await readConsumerRegistry(ledger, webhookStreamNames.registry), ([name, webhook]) => {
     const { url, state } = getWebhookSettings(webhook)
@@ -21,6 +21,7 @@ export const describeConnections = async (settings: Settings, ledger: EventLog):
     describeHost('the vendor in LIVE_BASE_URL', live.baseUrl),
     ...webhooks,
     ...live.callbackForwardUrls.map((url) => describeHost('the forward target in LIVE_CALLBACK_FORWARD_URL', url)),
+    describeHost('PUBLIC_URL, for LIVE_CALLBACK_PROBE', live.callbackProbe ? publicUrl : undefined),
     describeHost('the identity provider in OIDC_ISSUER', oidc?.issuer),
     describeHost('the trace collector in OTEL_EXPORTER_OTLP_ENDPOINT', tracesEndpoint),
   ]
