@@ -178,7 +178,9 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
     expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, 'room-ledger backup /var')}`)).toContain('Backed up and verified')
-    expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, '--to-prefix')}`)).toMatch(/EVENT_STORE_PREFIX=restored1[^]*Recorded restore 3/)
+    expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, '--to-prefix')}`)).toMatch(
+      /EVENT_STORE_PREFIX=restored1[^]*Recorded restore 3/,
+    )
     await server.close()
   })
 })
