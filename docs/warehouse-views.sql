@@ -19,10 +19,21 @@ WITH RECURSIVE facts AS (
   SELECT *, row_number() OVER (PARTITION BY room ORDER BY occurred, CASE fact WHEN 'RoomCreated' THEN 0 WHEN 'RoomUpdated' THEN 2
     WHEN 'OwnerChanged' THEN 3 WHEN 'RoomObserved' THEN 4 WHEN 'RoomDestroyed' THEN 5 ELSE 1 END, id) AS n
   FROM facts
+),
+-- A check that finds a later CreateTime dates its destroy 1 ms before that whole second. If a destroy callback follows within a second,
+-- the check's destroy is set aside, and placed directly after the callback at the end.
+turning_points AS (
+  SELECT *, lead(n) OVER in_order AS next_n,
+    lead(CASE WHEN fact = 'RoomDestroyed' AND NOT found THEN occurred END) OVER in_order AS reported_end
+  FROM numbered WHERE fact IN ('RoomCreated', 'RoomObserved', 'RoomDestroyed') AND NOT (rounded OR absent)
+  WINDOW in_order AS (PARTITION BY room ORDER BY n)
+), replaced AS (
+  SELECT * FROM turning_points WHERE fact = 'RoomDestroyed' AND found AND reported_end <= occurred + INTERVAL '1 second'
+    AND occurred = date_trunc('second', occurred) + INTERVAL '999 milliseconds'
 ), parts AS (
   SELECT *, date_trunc('second', occurred) AS second, NOT absent AND count(CASE WHEN NOT absent THEN 1 END) OVER past = 1 AS is_first,
     count(CASE WHEN fact = 'RoomCreated' AND NOT rounded THEN 1 END) OVER past AS part
-  FROM numbered WINDOW past AS (PARTITION BY room ORDER BY n)
+  FROM numbered WHERE id NOT IN (SELECT id FROM replaced) WINDOW past AS (PARTITION BY room ORDER BY n)
 ),
 -- A create with a one-second timestamp is ordered after the end of the previous life, if that end is in the same second.
 -- To find whether the room existed before a fact, each earlier fact is encoded as 2 × its row number, plus 1 if it shows that the room
@@ -79,10 +90,17 @@ proofs AS (
     last_place IS NOT NULL AND runs.place = min(runs.place) OVER (PARTITION BY runs.room, last_place) AS begins_lost_life
   FROM runs LEFT JOIN proofs ON proofs.room = runs.room AND proofs.run = runs.run AND runs.place > gone_place AND runs.place <= last_place
     AND NOT absent
+), all_facts AS (
+  SELECT room, 2 * place AS step, begins OR begins_lost_life AS begins, happened, fact, owner, predecessor, cause, found, absent,
+    is_closed AND NOT (absent OR is_recovered) AS after_end, id, notbefore
+  FROM recovered
+  UNION ALL
+  SELECT replaced.room, 2 * place + 1, false, happened, replaced.fact, NULL, NULL, NULL, true, false, true, replaced.id, replaced.notbefore
+  FROM replaced JOIN runs ON runs.room = replaced.room AND runs.n = replaced.next_n
 )
-SELECT room, count(CASE WHEN begins OR begins_lost_life THEN 1 END) OVER (PARTITION BY room ORDER BY place) AS life, place, happened, fact,
-  owner, predecessor, cause, found, absent, is_closed AND NOT (absent OR is_recovered) AS after_end, id, notbefore
-FROM recovered;
+SELECT room, count(CASE WHEN begins THEN 1 END) OVER by_step AS life, row_number() OVER by_step AS place, happened, fact,
+  owner, predecessor, cause, found, absent, after_end, id, notbefore
+FROM all_facts WINDOW by_step AS (PARTITION BY room ORDER BY step);
 
 -- One row per life. If the earliest and latest times differ, the life began or ended at some point between them. `since_earliest` is NULL
 -- if the start is unknown, and the end is NULL while the life continues. `open_until` is the last time at which an ended life is known to

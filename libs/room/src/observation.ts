@@ -38,6 +38,8 @@ export interface Observation extends ObservedRoom, CreateTimes {
   readonly owner?: string
   /** When the request was sent to the vendor, according to our clock. */
   readonly observedAt: string
+  /** The time on the vendor's clock. It is set only if our clock is far ahead, and then dates the events instead of `observedAt`. */
+  readonly vendorTime?: string | undefined
   /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
   /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
@@ -83,9 +85,10 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
   if (state.snapshot) {
     throw new FullHistoryRequiredError()
   }
+  const previousCheck = moveBeforeCreateTime(observation.previousCheck, createdAt)
   const decideAt = (occurredAt: string, fact: Fact): readonly UncommittedRoomEvent[] =>
     decideVendorEvent(state, {
-      ...describeFinding(state, observation, fact, occurredAt),
+      ...describeFinding(state, { ...observation, previousCheck }, fact, occurredAt),
       id: observation.eventId(`lost ${fact.type}`),
       ours: false,
     })
@@ -100,6 +103,13 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
     ...end,
     ...decideAt(addMilliseconds(firstNewFact.metadata.occurredAt, -1), { type: 'RoomObserved', data: { roomId, exists: true } }),
   ]
+}
+
+/** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */
+const moveBeforeCreateTime = (check: UnchangedRoomObservation | undefined, createdAt: string): UnchangedRoomObservation | undefined => {
+  const beforeEnd = addMilliseconds(createdAt, -2)
+  const isInThatSecond = check && check.observedAt > beforeEnd && check.observedAt < addMilliseconds(createdAt, 1000)
+  return isInThatSecond ? { ...check, observedAt: beforeEnd } : check
 }
 
 /** Returns the state as if the events had been recorded before the check began. */
@@ -139,7 +149,7 @@ const describeFinding = (state: RoomState, { previousCheck, createdAt }: Observa
 const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const { observedAt, operationId } = observation
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
-  const occurredAt = getCheckEventTime(state, observedAt)
+  const occurredAt = getCheckEventTime(state, observation)
   const concurrentFacts = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
   if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
@@ -161,10 +171,11 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
  * if the vendor's clock is ahead of ours. For example, if the vendor dated `RoomCreated` 10:00:02 and we then check at 10:00:01, the check
  * is dated 10:00:02.001. Otherwise, the check would appear to belong to an earlier broadcast.
  */
-const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => {
+const getCheckEventTime = ({ facts }: RoomState, { observedAt, vendorTime }: Observation): string => {
+  const time = vendorTime ?? observedAt
   const limit = addMilliseconds(observedAt, maxVendorClockLeadMs)
   const newest = facts.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
-  return newest && newest.metadata.occurredAt >= observedAt ? addMilliseconds(newest.metadata.occurredAt, 1) : observedAt
+  return newest && newest.metadata.occurredAt >= time ? addMilliseconds(newest.metadata.occurredAt, 1) : time
 }
 
 /**

@@ -27,6 +27,8 @@ import {
   getFactSortKey,
   getReportedInfo,
   isDestroyEventFromReconciliation,
+  addMilliseconds,
+  hasRoundedTime,
   isCreateEventWithoutMilliseconds,
   buildRoomTimeline,
   createNextTimelineEntry,
@@ -246,11 +248,11 @@ export const tryAppendToTimeline = (
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // Rebuild the timeline if a `RoomCreated` event in the same second has a timestamp without milliseconds. That event may belong after
-    // this `RoomDestroyed` event. The search stops at the first event from an earlier second.
-    const second = occurredAt.slice(0, 19)
-    const last = facts.findLast((known) => known.metadata.occurredAt < second || isCreateEventWithoutMilliseconds(summarizeFact(known)))
-    if (last && last.metadata.occurredAt >= second) {
+    // Rebuild the timeline if a recent event has a time that comes from a rounded `CreateTime`. That event may belong after this
+    // `RoomDestroyed` event. The search stops at the first event that is more than a second older.
+    const earliest = addMilliseconds(occurredAt, -1000)
+    const last = facts.findLast((known) => known.metadata.occurredAt < earliest || hasRoundedTime(summarizeFact(known)))
+    if (last && last.metadata.occurredAt >= earliest) {
       return undefined
     }
   }

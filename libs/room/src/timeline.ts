@@ -141,12 +141,14 @@ export const createNextTimelineEntry = <T>(
 type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
 
 /**
- * Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
+ * Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
  * special handling:
  *
  * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
  * - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
  *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
+ * - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
+ *   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room.
  *
@@ -163,7 +165,7 @@ export const buildRoomTimeline = <T>(
 
 /** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
 export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = initialLifecycle): Generator<RoomTimelineEntry<T>> {
-  const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary))
+  const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)))
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let { owner } = initial
@@ -193,6 +195,9 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     if (type !== 'RoomDestroyed') {
       continue
     }
+    if (replacedDestroys.has(next)) {
+      yield place(replacedDestroys.get(next)!, occurredAt)
+    }
     while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) {
       yield place(deferredCreates.shift()!, occurredAt)
     }
@@ -213,6 +218,44 @@ export const isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt 
 /** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
 export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary): boolean =>
   type === 'RoomDestroyed' && source === 'reconciliation'
+
+/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
+const isDestroyBeforeWholeSecond = (summary: FactSummary): boolean =>
+  isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith('.999Z')
+
+/** True if the event's time comes from a `CreateTime` in whole seconds, so that it may move after a destroy in that second. */
+export const hasRoundedTime = (summary: FactSummary): boolean =>
+  isCreateEventWithoutMilliseconds(summary) || isDestroyBeforeWholeSecond(summary)
+
+/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
+const setAsideReplacedDestroys = <T>(entries: readonly Entry<T>[]) => {
+  const sorted: Entry<T>[] = []
+  const replacedDestroys = new Map<Entry<T>, Entry<T>>()
+  for (const [index, entry] of entries.entries()) {
+    const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : undefined
+    if (callback) {
+      replacedDestroys.set(callback, entry)
+    } else {
+      sorted.push(entry)
+    }
+  }
+  return { sorted, replacedDestroys }
+}
+
+/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
+const findDestroyCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
+  const limit = addMilliseconds(sorted[index]!.summary.occurredAt, 1000)
+  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
+    const { summary } = sorted[next]!
+    if (summary.type === 'RoomDestroyed') {
+      return isDestroyEventFromReconciliation(summary) ? undefined : sorted[next]
+    }
+    if (summary.exists === true || (summary.type === 'RoomCreated' && !isCreateEventWithoutMilliseconds(summary))) {
+      return undefined
+    }
+  }
+  return undefined
+}
 
 /**
  * Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a

@@ -116,7 +116,10 @@ export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
         // An earlier check found no change.
         ...(metadata.source === 'reconciliation' && tieBreaker % 2 === 0 && { occurredAfter: at(ms - 100 * tieBreaker) }),
       }
-      return fact(event, isWholeSecond ? Math.floor(ms / 1000) * 1000 : ms, timeMetadata, {
+      // A check that finds a later `CreateTime` ends the open life just before it.
+      const precedesCreateTime = kind < 15 && event.type === 'RoomDestroyed' && metadata.source === 'reconciliation'
+      const second = Math.floor(ms / 1000) * 1000
+      return fact(event, isWholeSecond ? second : precedesCreateTime ? second + 999 : ms, timeMetadata, {
         revision,
         id: `${tieBreaker}-${String(revision).padStart(2, '0')}`,
       })

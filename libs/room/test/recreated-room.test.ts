@@ -28,6 +28,32 @@ describe("a reconciliation check that finds a later CreateTime than the open lif
     expect(findUnreportedChanges(state)).toEqual([])
   })
 
+  it.each([
+    ['only the destroy', [], { startedWithin: { after: at(600_300) } }],
+    ['a create with an EventTime', [created('ben').at(600_700)], { startedAt: at(600_700) }],
+    ['a create with a CreateTime', [created('ben').at(600_000, { timeSource: 'createTime' })], { startedAt: at(600_300) }],
+  ])('yields to a destroy in the second of CreateTime, if %s arrives', (_, creates, start) => {
+    const { state } = checkRoom().and(...creates, destroyed().at(600_300))
+
+    expect(buildBroadcasts('r', state)).toMatchObject([
+      { endedAt: at(600_300), seconds: 599.9, uncertain: false },
+      { ...start, status: 'live' },
+    ])
+  })
+
+  it('does not yield to the destroy of the new life', () => {
+    const { state } = room.when(decideCheck(response, 600_200)).records(destroyed(null), observed(true, 'ben')).and(destroyed().at(600_300))
+
+    expect(buildBroadcasts('r', state)).toMatchObject([{ endedAt: null }, { endedAt: at(600_300) }])
+  })
+
+  it('counts an earlier check in the second of CreateTime', () => {
+    const previousCheck = { observedAt: at(600_100), fields: [] }
+    const { state } = room.when(decideCheck({ ...response, previousCheck })).records(destroyed(null), observed(true, 'ben'))
+
+    expect(buildBroadcasts('r', state)[0]).toMatchObject({ endedWithin: { after: at(599_998), by: at(599_999) } })
+  })
+
   it('moves the facts since CreateTime to the new life', () => {
     const after = room.and(ownerChanged('cy', 'ben').at(700_000)).when(decideCheck(response)).records(destroyed(null), observed(true))
 

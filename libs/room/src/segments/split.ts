@@ -1,6 +1,6 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
 import { hasExactChangeTime } from '../as-of.js'
-import { isCreateEventWithoutMilliseconds, maxVendorClockLeadMs } from '../timeline.js'
+import { addMilliseconds, hasRoundedTime, maxVendorClockLeadMs } from '../timeline.js'
 import {
   createNextSnapshot,
   createSegment,
@@ -55,9 +55,9 @@ const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.
  */
 function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly TimelineFact[]): Generator<number> {
   // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
-  // after a `RoomDestroyed` event in the same second.
+  // after a `RoomDestroyed` event in the same second. So may a destroy that a check dated just before that second.
   const unsafeSeconds = new Set(
-    placed.filter(({ summary }) => isCreateEventWithoutMilliseconds(summary)).map(({ summary }) => getSecond(summary.occurredAt)),
+    placed.filter(({ summary }) => hasRoundedTime(summary)).map(({ summary }) => getSecond(addMilliseconds(summary.occurredAt, 1))),
   )
   /** Whether the room is known to be open. False does not mean closed: a later fact may show that a destroyed room was re-created. */
   let isKnownOpen = lifecycle.isOpen

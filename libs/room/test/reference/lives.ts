@@ -53,6 +53,20 @@ const movesAfterDestroy = (fact: RecordedFact, following: readonly RecordedFact[
   )
 }
 
+/** A check's destroy in the last millisecond of a second moves after a destroy callback that comes at most a second later. */
+const findReplacingCallback = (fact: RecordedFact, following: readonly RecordedFact[]): RecordedFact | undefined => {
+  const next = following.find(
+    (other) =>
+      other.type === 'RoomDestroyed' ||
+      (other.type === 'RoomObserved' && other.data.exists) ||
+      (other.type === 'RoomCreated' && !hasSecondPrecision(other)),
+  )
+  const time = Date.parse(getEffectiveTime(fact))
+  const isFromCheck = fact.type === 'RoomDestroyed' && fact.metadata.source === 'reconciliation' && time % 1000 === 999
+  const isCallback = next?.type === 'RoomDestroyed' && next.metadata.source === 'callback'
+  return isFromCheck && isCallback && Date.parse(getEffectiveTime(next)) <= time + 1000 ? next : undefined
+}
+
 const permutations = <T>(items: readonly T[]): T[][] =>
   items.length < 2
     ? [[...items]]
@@ -128,9 +142,11 @@ export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastR
 
 /** Returns the events in chronological order, each with its broadcast number. */
 export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
-  const queue = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
+  const sorted = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
     (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || getTypeRank(a.type) - getTypeRank(b.type) || (a.id < b.id ? -1 : 1),
   )
+  const replacingCallbacks = sorted.map((fact, i) => findReplacingCallback(fact, sorted.slice(i + 1)))
+  const queue = sorted.filter((_, i) => !replacingCallbacks[i])
   const steps: ReferenceStep[] = []
   let life = 0
   let isOpen = false
@@ -176,6 +192,9 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
     addStep(fact, getEffectiveTime(fact), queue)
     if (fact.type !== 'RoomDestroyed') {
       continue
+    }
+    if (replacingCallbacks.includes(fact)) {
+      addStep(sorted[replacingCallbacks.indexOf(fact)]!, getEffectiveTime(fact))
     }
     const [first, ...others] = deferredCreates
     deferredCreates = []
