@@ -48,6 +48,8 @@ export interface LifetimeOptions {
   readonly engine?: Engine
   /** Adds a proxy, the probe, and outages in front of the service. Each outage takes several simulated minutes. */
   readonly hasProxy?: boolean
+  /** Steps to draw besides the seed's own groups. */
+  readonly extraSteps?: Record<string, Step>
   /** How many shorter lifetimes to try after a failure. The callbacks below run for those too. Default: 0. */
   readonly maxShrinks?: number
   readonly afterStep?: (view: LifetimeView) => unknown
@@ -132,7 +134,12 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const parameters = { seed, numRuns: 1, unbiased: true }
   const anyProfile = fc.record({ groups: fc.subarray(stepGroups, { minLength: 3, maxLength: 8 }), scope: fc.constantFrom('rooms', 'all') })
   const [{ groups, scope }] = fc.sample(anyProfile, parameters)
-  const steps: Record<string, Step> = Object.assign({ broadcast }, ...groups, options.hasProxy && { outageInFront, declareGap })
+  const steps: Record<string, Step> = Object.assign(
+    { broadcast },
+    ...groups,
+    options.extraSteps,
+    options.hasProxy && { outageInFront, declareGap },
+  )
   const weightedCommands = Object.entries(steps)
     .filter(([, step]) => engine === 'sqlite' || !step.isSqliteOnly)
     .map(([name, step]) => ({ weight: step.weight, arbitrary: toCommands(name, step, options) }))

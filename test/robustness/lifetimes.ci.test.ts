@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
+import { endWhileDown } from './steps/remembered-checks.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
@@ -9,6 +10,7 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
  */
 const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-3,16' }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
+const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
@@ -20,5 +22,9 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
 
   it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, hasProxy: true })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()
   })
 })

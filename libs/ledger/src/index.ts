@@ -43,6 +43,7 @@ export { holdScopes, type HoldScope, readLegalHolds, type LegalHold } from './le
 export { LegalHoldService } from './legal-holds/legal-holds.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './retention/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
+export { CheckFile } from './drift/check-file.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'
 export type { SeatCheck, SeatCheckOutcome } from './reconciliation/seat-check.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
@@ -63,13 +64,7 @@ export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } fr
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
 export { pauseRetention, readRetentionPause, resumeRetention } from './retention/retention-pause.js'
-export {
-  maxClockLeadMs,
-  retentionPauseReasons,
-  SettledCheck,
-  type RetentionPauseCause,
-  type SettledProbes,
-} from './retention/settled-check.js'
+export { retentionPauseReasons, SettledCheck, type RetentionPauseCause, type SettledProbes } from './retention/settled-check.js'
 export { RewriteRunner } from './rewrite/rewrite-runner.js'
 export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
 export {
@@ -82,3 +77,4 @@ export {
   sessionGrantStreamPrefix,
   signOutStreamPrefix,
 } from './streams.js'
+export { maxClockLeadMs } from './wrong-clock.js'

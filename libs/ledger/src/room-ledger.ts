@@ -126,7 +126,7 @@ export const createRoomLedger = (
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
     loadCurrent,
 
-    unchangedChecks: new UnchangedRoomCache(),
+    unchangedChecks: new UnchangedRoomCache(store),
 
     /**
      * Runs a query on the room's timeline. The first query for a room reads its whole stream in short time slices, and later queries read

@@ -2,17 +2,19 @@ import { onTestFinished } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
 import type { LiveEngineClient } from '#live-engine'
-import { decideObservation, type RecordedFact } from '#room'
+import { decideObservation, type GapSpan, type RecordedFact } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { createMassDeletionGuard } from '../src/drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../src/drift/drift-hold.js'
+import { GapEvidence } from '../src/drift/gap-evidence.js'
 import { createDriftScan, type DriftScanDeps } from '../src/drift/drift-scan.js'
 
 type RoomInfoResult = Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
+const createdAt = '2026-03-01T10:00:00.000Z'
 export const ownedBy =
   (owner: string) =>
-  (roomId: string): RoomInfoResult => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
+  (roomId: string): RoomInfoResult => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {}, createdAt } })
 export const unreachable = (): RoomInfoResult => ({ outcome: 'unknown', cause: 'timeout' })
 export const rejectedWith = (errorCode: number) => (): RoomInfoResult => ({ outcome: 'refused', vendor: { errorCode } })
 
@@ -23,7 +25,14 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
   const now = createClock().timestamp
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   for (const roomId of roomIds) {
-    const observation = { roomId, exists: true, owner: 'anna', observedAt: now(), eventId: (name: string) => `${roomId} ${name}` }
+    const observation = {
+      roomId,
+      exists: true,
+      owner: 'anna',
+      createdAt,
+      observedAt: now(),
+      eventId: (name: string) => `${roomId} ${name}`,
+    }
     await ledger.record(roomId, (state) => decideObservation(state, observation))
   }
   const vendor = { respond: ownedBy('anna') as (roomId: string) => RoomInfoResult | Promise<RoomInfoResult> }
@@ -32,19 +41,28 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
   const foundChanges: (readonly [string, readonly RecordedFact[]])[] = []
   const hold = createMassDeletionHold(store, now)
   const holdAlerts: number[] = []
+  const gaps: GapSpan[] = []
+  const findGaps = () => gaps
+  const live = {
+    getRoomInfo: async ({ roomId }: { roomId: string }) => {
+      checkedRoomIds.push(roomId)
+      return vendor.respond(roomId)
+    },
+  } as LiveEngineClient
   const drift = createDriftScan({
-    deletionGuard: createMassDeletionGuard(hold, ({ missing }) => void holdAlerts.push(missing)),
+    deletionGuard: createMassDeletionGuard(
+      hold,
+      new GapEvidence({ ledger, live, findGaps }),
+      ({ missing }) => void holdAlerts.push(missing),
+    ),
     ledger,
     now,
     roomMutex: new KeyedMutex(),
     rate: 200,
     pauses: { first: 20, max: 40, round: 0, held: 20 },
-    live: {
-      getRoomInfo: async ({ roomId }: { roomId: string }) => {
-        checkedRoomIds.push(roomId)
-        return vendor.respond(roomId)
-      },
-    } as LiveEngineClient,
+    live,
+    findGaps,
+    onClockAhead: () => undefined,
     activeRooms: ({ after }) => roomIds.filter((roomId) => after === undefined || roomId > after).slice(0, 2),
     randomActiveRoom: () => undefined,
     isBeingReconciled: () => false,
@@ -55,7 +73,7 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
     ...overrides,
   })
   onTestFinished(() => drift.stop())
-  return { drift, ledger, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts }
+  return { drift, ledger, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts, gaps }
 }
 export const countChecksPerRoom = (checkedRoomIds: readonly string[]) =>
   Object.values(Object.groupBy(checkedRoomIds, (roomId) => roomId)).map((checks) => checks!.length)

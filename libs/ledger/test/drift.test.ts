@@ -22,11 +22,11 @@ describe('the drift scan', () => {
     expect(checkedRoomIds.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
   })
 
-  it('checks every room at ten times its rate when it is hurried', async () => {
-    const { drift, checkedRoomIds } = await setUpDriftScan(createRoomIds(8), { rate: 1, randomActiveRoom: () => 'room-003' })
+  it('checks every room at ten times its rate after a coverage gap', async () => {
+    const { drift, gaps, checkedRoomIds } = await setUpDriftScan(createRoomIds(8), { rate: 1, randomActiveRoom: () => 'room-003' })
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
-    drift.hurry()
+    gaps.push({ from: 0, to: Date.now(), cause: 'not-running' })
     drift.start()
     await vi.advanceTimersByTimeAsync(950)
     await drift.stop()

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { maxQuietMs } from '../../../libs/ledger/src/reconciliation/reconciler.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -12,13 +13,12 @@ describe('the mass-deletion hold', () => {
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
     steps = createRoomSteps(world)
-    for (const roomId of roomIds) {
-      await steps.actAtVendor('create', roomId)
-    }
+    // The vendor's first rooms have another CreateTime than the ledger's. Otherwise, the restarts would explain the missing rooms.
+    await sendCallbacks(world, ...roomIds.map((roomId) => buildCreateCallback(roomId, 'anna', Date.now() - 60_000)))
     await eventually(async () => (await listActiveRooms()).length === roomIds.length)
     await steps.setFaults({ drop: 1 })
-    for (const roomId of roomIds.slice(4)) {
-      await steps.actAtVendor('dissolve', roomId)
+    for (const roomId of roomIds.slice(0, 4)) {
+      await steps.actAtVendor('create', roomId)
     }
     // If only the first few rooms were old enough to be checked, the scan would take them for ordinary deletions.
     await world.restart({ RECONCILE_RATE: '100' }, () => delay(maxQuietMs))

@@ -200,7 +200,6 @@ it('checks the active rooms after a gap, and adopts the public rooms that were c
   await steps.actAtVendor('dissolve', 'reused')
   await expect.poll(() => steps.getRoom('reused')).toMatchObject({ status: 'destroyed' })
   await steps.setFaults({ drop: 1 })
-  await steps.actAtVendor('create', 'older')
   advance(600)
 
   await world.restart({ RECONCILE_RATE: '20' }, async () => {
@@ -215,5 +214,4 @@ it('checks the active rooms after a gap, and adopts the public rooms that were c
   await expect.poll(async () => (await get('/v1/rooms?q=new-')).items.length, { timeout: 20_000 }).toBe(21)
   await expect.poll(() => steps.getRoom('reused')).toMatchObject({ status: 'active', life: 2 })
   expect(await steps.getRoom('active')).toMatchObject({ owner: 'ben' })
-  await world.api('get', '/v1/rooms/older').expect(404)
 })

@@ -1,7 +1,7 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
-import { createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
+import { CheckFile, createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { SeatReconciler } from '#ledger/on-air'
@@ -17,10 +17,16 @@ import { RECONCILER, SEAT_CHECK } from './tokens.js'
 export const reconciliationProviders: Provider[] = [
   {
     provide: SEAT_CHECK,
-    inject: [SETTINGS, CALLBACK_RECEIVER, LIVE_ENGINE, Clock],
-    useFactory: (settings: Settings, { onAirStreams, presence }: CallbackReceiver, live: LiveEngineClient, { now }: Clock) =>
+    inject: [SETTINGS, CALLBACK_RECEIVER, LIVE_ENGINE, ROOM_LEDGER, Clock],
+    useFactory: (
+      settings: Settings,
+      { onAirStreams, presence }: CallbackReceiver,
+      live: LiveEngineClient,
+      { unchangedChecks }: RoomLedger,
+      { now }: Clock,
+    ) =>
       settings.live.recordOnAir
-        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, now })
+        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, unchangedChecks, now })
         : undefined,
   },
   {
@@ -61,10 +67,13 @@ export const reconciliationProviders: Provider[] = [
         roomIndex,
         roomMutex,
         live,
+        getClockReading: live.getClockReading,
+        checkFile: new CheckFile({ dataDir: settings.dataDir, cache: ledger.unchangedChecks, roomIndex, logger }),
         now: clock.now,
         isImporting: importMark.isImporting,
         hasBacklog: () => inbox.hasBacklog,
         findGaps: (span) => coverage.findGaps(span),
+        getCoveredSince: () => coverage.since,
         confirmationTimeoutMs: settings.confirmationTimeoutMs,
         // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,

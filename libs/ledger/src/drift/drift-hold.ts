@@ -28,7 +28,8 @@ export interface MissingRoomsReport {
 /**
  * The state of the drift scan.
  * `running`: rooms that are missing at the vendor are marked as destroyed.
- * `held`: too many rooms are missing, so none are marked as destroyed until an administrator approves or discards the deletion.
+ * `held`: too many rooms are missing, so none are marked as destroyed until an administrator approves or discards the deletion, or
+ *   a coverage gap explains it.
  * `accepted`: the deletion was approved. Each room is checked again, and is marked as destroyed if it is still missing.
  */
 export interface DriftScanState {
@@ -104,6 +105,11 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
      * @throws StoreUnavailableError
      */
     resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),
+    /**
+     * Ends the hold that began at `since` without a decision. Returns false if that hold has already ended.
+     * @throws StoreUnavailableError
+     */
+    release: (since: string): Promise<boolean> => transition('held', 'DriftResumed', {}, since),
   }
 }
 export type MassDeletionHold = ReturnType<typeof createMassDeletionHold>

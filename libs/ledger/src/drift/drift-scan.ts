@@ -1,9 +1,17 @@
 import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { pauseFor } from '#store'
-import { decideObservation, type UncommittedRoomEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
+import {
+  decideObservation,
+  type UncommittedRoomEvent,
+  type Observation,
+  selectNotableGaps,
+  type GapSpan,
+  type RecordedFact,
+  type RoomState,
+  type TimeSpan,
+} from '#room'
 import type { SeatCheck } from '../reconciliation/seat-check.js'
-import { reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
+import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
@@ -27,18 +35,21 @@ export interface DriftScanDeps
   /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
   readonly deletionGuard: MassDeletionGuard
+  readonly findGaps: (span: TimeSpan) => readonly GapSpan[]
   readonly seatCheck?: SeatCheck | undefined
   /** A room is skipped for this many milliseconds after its latest event was stored, because more callbacks may be in flight. */
   readonly quietMs: number
   /** Called after each room is checked against the vendor, with the result and any events that were stored. */
   readonly onCheck: (result: DriftCheckResult, roomId: string, found: readonly RecordedFact[]) => void
+  /** Called when the scan begins to wait, because the local clock is far ahead of the vendor's. */
+  readonly onClockAhead: () => void
   readonly onError: (error: unknown) => void
   readonly pauses?: Partial<typeof defaultPauses>
 }
 
 /**
  * The result of checking one room. `missing` means that the vendor did not find the room, but it has not been marked as destroyed yet.
- * `skipped` means that the room was not eligible for a check.
+ * `skipped` means that the room was not eligible for a check, or that the local clock is wrong.
  */
 export type DriftCheckResult = 'same' | 'different' | 'missing' | 'skipped' | 'refused' | 'unanswered'
 
@@ -59,6 +70,8 @@ const defaultPauses = {
 const maxBoostedRate = 100
 /** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
 const maxConcurrent = 16
+/** At startup, an earlier process is assumed to have checked all rooms after an older gap. */
+const recentGapMs = 3_600_000
 
 /**
  * Continuously compares all active rooms with the vendor's state at a steady rate, and stores any changes that callbacks did not report.
@@ -81,6 +94,8 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   let roundStartedAt: number | undefined
   let roundMs: number | undefined
   let hurriedRounds = 0
+  let lastGapChangeAt = -Infinity
+  let isClockAhead = false
 
   const msUntil = (at: number): number => Math.max(0, at - performance.now())
 
@@ -97,38 +112,51 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     onError(error)
     backOff(startedAt)
   }
+  const waitForClock = (): void => {
+    if (!isClockAhead) {
+      deps.onClockAhead()
+    }
+    isClockAhead = true
+    nextCheckAt = Math.max(nextCheckAt, performance.now() + pauses.held)
+  }
 
   // Skip rooms with open operations, because the operation reconciler handles them. Skip destroyed rooms, because they no longer change.
-  const shouldCheck = (state: RoomState): boolean => {
-    const quietSince = new Date(Date.parse(now()) - quietMs).toISOString()
-    return state.heardAt <= quietSince && state.life?.status === 'active' && getOpenOperations(state).length === 0
-  }
+  const shouldCheck = (state: RoomState): boolean => state.life?.status === 'active' && isRoomQuiet(state, now(), quietMs)
 
   /** @param isRecheck True if the vendor has already reported this room as missing once. */
   const checkRoom = async (roomId: string, isRecheck: boolean): Promise<void> => {
     const startedAt = performance.now()
     const mayRecordAsGone = () => deletionGuard.recordMissing(roomId, isRecheck)
     const result = await reconcileInBackground({ ...deps, shouldCheck, decide: decideDrift, mayRecordAsGone }, roomId)
+    if (result.outcome === 'skipped') {
+      onCheck('skipped', roomId, [])
+      // A room that is too busy for a check can still show that the application is the right one.
+      return deletionGuard.explainMissingRooms(roomId)
+    }
+    // A rejected request affects only this room and shows that the vendor is reachable, so do not back off.
+    const isUnanswered = result.outcome === 'unanswered' && result.failure.outcome !== 'refused'
+    if (isRecheck && (isUnanswered || result.outcome === 'clock-ahead')) {
+      deletionGuard.requeue(roomId)
+    }
+    if (isUnanswered) {
+      onCheck('unanswered', roomId, [])
+      return backOff(startedAt)
+    }
+    if (result.outcome === 'clock-ahead') {
+      onCheck('skipped', roomId, [])
+      return waitForClock()
+    }
     if (result.outcome === 'checked') {
+      onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
       if (result.exists) {
+        await deletionGuard.explainMissingRooms(roomId)
         deletionGuard.recordPresent(roomId)
       }
-      onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
       await deps.seatCheck?.checkInBackground(roomId, result.state)
     } else {
-      // A rejected request affects only this room and shows that the vendor is reachable, so do not back off.
-      const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome
-      onCheck(outcome, roomId, [])
-      if (outcome === 'skipped') {
-        return
-      }
-      if (outcome === 'unanswered') {
-        if (isRecheck) {
-          deletionGuard.requeue(roomId)
-        }
-        return backOff(startedAt)
-      }
+      onCheck(result.outcome === 'missing' ? 'missing' : 'refused', roomId, [])
     }
+    isClockAhead = false
     failures = 0
   }
 
@@ -145,16 +173,16 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     return lastRoomId
   }
 
-  const endRound = async (signal: AbortSignal): Promise<void> => {
+  const endRound = async (): Promise<void> => {
     // Wait for the pending room checks before ending the current scan.
     await Promise.all(inFlight)
     deletionGuard.endRound()
     hurriedRounds = Math.max(0, hurriedRounds - 1)
     if (roundStartedAt !== undefined) {
       roundMs = performance.now() - roundStartedAt
-      await pauseFor(msUntil(roundStartedAt + pauses.round), signal)
+      nextCheckAt = Math.max(nextCheckAt, roundStartedAt + pauses.round)
     }
-    roundStartedAt = performance.now()
+    roundStartedAt = Math.max(nextCheckAt, performance.now())
   }
 
   /** Returns the number of rooms to check per second. The rate increases after a coverage gap, and while missing rooms are being confirmed. */
@@ -168,11 +196,36 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     return deps.rate
   }
 
-  const step = async (startedAt: number, signal: AbortSignal): Promise<void> => {
-    if (deps.hasBacklog?.() || (await deletionGuard.isHeld())) {
+  /** When a gap appears or ends, speeds up the rest of this scan and all of the next, so that every active room is checked soon. */
+  const hurryAfterGap = (): void => {
+    const settledAt = Date.parse(now()) - quietMs
+    for (const { from, to } of selectNotableGaps(deps.findGaps({ from: settledAt - recentGapMs, to: settledAt }))) {
+      const changedAt = to <= settledAt ? to : from
+      if (changedAt > lastGapChangeAt) {
+        lastGapChangeAt = changedAt
+        hurriedRounds = 2
+      }
+    }
+  }
+
+  /** During a hold, the scan records nothing. It only looks for a room that the vendor confirms, which may end the hold. */
+  const stepDuringHold = async (startedAt: number): Promise<void> => {
+    const roomId = nextRoom()
+    nextCheckAt = startedAt + (roomId === undefined ? pauses.held : Math.min(pauses.held, 1000 / deps.rate))
+    if (roomId !== undefined) {
+      await deletionGuard.explainMissingRooms(roomId)
+    }
+  }
+
+  const step = async (startedAt: number): Promise<void> => {
+    if (deps.hasBacklog?.()) {
       nextCheckAt = startedAt + pauses.held
       return
     }
+    if (await deletionGuard.isHeld()) {
+      return stepDuringHold(startedAt)
+    }
+    hurryAfterGap()
     if (deletionGuard.isAcceptanceComplete()) {
       await Promise.all(inFlight)
       // Check again that the recheck queue is empty, because a room goes back into the queue if the vendor does not respond.
@@ -184,7 +237,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     const recheckRoomId = deletionGuard.takeNextRecheck()
     const roomId = recheckRoomId ?? nextRoom()
     if (roomId === undefined) {
-      return endRound(signal)
+      return endRound()
     }
     nextCheckAt = Math.max(nextCheckAt, performance.now()) + 1000 / currentRate()
     if (deps.isBeingReconciled(roomId)) {
@@ -204,9 +257,9 @@ export const createDriftScan = (deps: DriftScanDeps) => {
 
   const scan = new PeriodicTask({
     intervalMs: () => msUntil(nextCheckAt),
-    run: async (signal) => {
+    run: async () => {
       const startedAt = performance.now()
-      await step(startedAt, signal).catch((error: unknown) => fail(error, startedAt))
+      await step(startedAt).catch((error: unknown) => fail(error, startedAt))
     },
     onError,
   })
@@ -216,10 +269,6 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       if (deps.rate > 0) {
         scan.start()
       }
-    },
-    /** Speeds up the rest of this scan and all of the next, so that every active room is checked soon. */
-    hurry: (): void => {
-      hurriedRounds = 2
     },
     /** Stops the scan and waits for pending room checks to finish. */
     stop: async (): Promise<void> => {

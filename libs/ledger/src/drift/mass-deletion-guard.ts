@@ -1,4 +1,5 @@
 import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomsReport } from './drift-hold.js'
+import type { GapEvidence } from './gap-evidence.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
 /**
@@ -20,9 +21,14 @@ const roundsToSurvey = 2
 /**
  * Decides whether background reconciliation may mark a missing room as destroyed. If too many rooms are missing, the service may be
  * connected to the wrong application. The guard then pauses the drift scan until an administrator approves or discards the deletion.
+ * Rooms that a coverage gap explains need no decision.
  * @param onHeld Called when this instance detects that the drift scan has been paused.
  */
-export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (findings: MissingRoomsReport) => void) => {
+export const createMassDeletionGuard = (
+  hold: MassDeletionHold,
+  gapEvidence: GapEvidence,
+  onHeld: (findings: MissingRoomsReport) => void,
+) => {
   let tracker = createMissingRoomTracker()
   /** Missing rooms that are checked again before any other room. They are marked as destroyed if they are still missing. */
   let recheckQueue: string[] = []
@@ -34,6 +40,9 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
   let state: DriftScanState['state'] = 'running'
   /** The rooms whose deletion an administrator has approved. */
   let acceptedRoomIds: ReadonlySet<string> = new Set()
+  /** The queued rooms that a coverage gap explains. They may be marked as destroyed even during a survey. */
+  const explainedRoomIds = new Set<string>()
+  let currentHold: DriftScanState['hold'] = null
   let lastVersion = ''
   let refreshedAt = -Infinity
 
@@ -48,8 +57,10 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
       survey = undefined
       acceptedRoomIds = new Set(state === 'accepted' ? latestHold?.roomIds : [])
       recheckQueue = [...acceptedRoomIds]
-      if (state === 'held' && latestHold) {
-        onHeld(latestHold)
+      explainedRoomIds.clear()
+      currentHold = state === 'held' ? latestHold : null
+      if (currentHold) {
+        onHeld(currentHold)
       }
     }
     return state
@@ -62,8 +73,35 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
       recheckQueue.push(...tracker.takeCredible())
     }
   }
+  const queueExplainedRooms = (roomIds: readonly string[]): void => {
+    for (const roomId of roomIds) {
+      tracker.recordCheck(roomId, false)
+      explainedRoomIds.add(roomId)
+      recheckQueue.push(roomId)
+    }
+    if (!tracker.areTooMany()) {
+      survey = undefined
+    }
+  }
 
   return {
+    /**
+     * If the vendor confirms this room, the missing rooms that a coverage gap explains no longer count, and a hold that depends on them ends.
+     * The vendor is called only if there are such rooms.
+     */
+    explainMissingRooms: async (knownRoomId: string): Promise<void> => {
+      const holdAtStart = currentHold
+      const explanation = await gapEvidence.explain(holdAtStart?.roomIds ?? [...tracker.unconfirmed], knownRoomId)
+      if (!explanation) {
+        return
+      }
+      if (!holdAtStart) {
+        queueExplainedRooms(explanation.roomIds.filter((roomId) => tracker.unconfirmed.has(roomId)))
+      } else if (explanation.unexplainedCount <= missingRoomThreshold && (await hold.release(holdAtStart.since))) {
+        await refresh()
+        queueExplainedRooms(explanation.roomIds)
+      }
+    },
     isHeld: async (): Promise<boolean> => {
       if (isSurveyComplete()) {
         survey = undefined
@@ -93,21 +131,24 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
       await refresh()
     },
     recordPresent: (roomId: string): void => {
+      explainedRoomIds.delete(roomId)
       tracker.recordCheck(roomId, false)
       queueCredibleRooms()
     },
     /**
      * Notes that the vendor did not find a room, and returns true if the room may be marked as destroyed. Either an administrator must have
      * approved the deletion, or the room must have been reported missing twice. The second case applies only if no mass deletion is
-     * suspected.
+     * suspected, or if a coverage gap explains the room.
      */
     recordMissing: async (roomId: string, isRecheck: boolean): Promise<boolean> => {
       if ((await refresh()) !== 'running') {
         return acceptedRoomIds.has(roomId)
       }
-      if (isRecheck && !survey) {
+      const isExplained = isRecheck && explainedRoomIds.delete(roomId)
+      if (isExplained || (isRecheck && !survey)) {
         return true
       }
+      gapEvidence.forget(roomId)
       tracker.recordCheck(roomId, true)
       if (tracker.areTooMany()) {
         survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
@@ -116,6 +157,8 @@ export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (finding
     },
     /** Returns true if a reconciliation check outside the drift scan may mark a missing room as destroyed. */
     mayRecordAsGone: async (): Promise<boolean> => (await refresh()) !== 'held' && tracker.unconfirmed.size <= missingRoomThreshold,
+    /** Returns false while the vendor may be the wrong application, whose rooms do not belong in the ledger. */
+    mayAdoptRooms: (): boolean => state !== 'held' && survey === undefined,
     /** Call this after the drift scan has finished checking every room once. */
     endRound: (): void => {
       tracker.endRound()

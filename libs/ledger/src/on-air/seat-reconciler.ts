@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto'
-import { LRUCache } from 'lru-cache'
 import type { LiveEngineClient } from '#live-engine'
 import {
   buildBroadcasts,
@@ -10,30 +8,25 @@ import {
   ledgerActor,
   type RoomState,
 } from '#room'
+import type { UnchangedRoomCache } from '../drift/unchanged-checks.js'
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
+import { findVendorTimeIfAhead } from '../wrong-clock.js'
 import type { PresenceFilter } from './presence-filter.js'
 import type { NewOnAirEvent, OnAirState, OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
-/**
- * The maximum number of rooms whose last check time is cached. Evicting a room is safe. The only effect is that the next seat change found
- * in that room is reported with a wider time range.
- */
-const maxCachedRooms = 100_000
-
 export interface SeatReconcilerDeps {
-  readonly live: Pick<LiveEngineClient, 'getSeatList'>
-  readonly backgroundLive: Pick<LiveEngineClient, 'getSeatList'>
+  readonly live: Pick<LiveEngineClient, 'getSeatList' | 'getClockReading'>
+  readonly backgroundLive: SeatReconcilerDeps['live']
   readonly streams: OnAirStreamStore
   readonly presence: Pick<PresenceFilter, 'addParticipants'>
+  readonly unchangedChecks: UnchangedRoomCache
   readonly now: () => string
 }
 
 /** Reads a room's seats from the vendor, and records the seats that differ from the ledger's. */
 export class SeatReconciler implements SeatCheck {
-  /** When each room's seats were last read. The key is a hash, because a room ID can contain an account. */
-  private readonly lastCheckedAt = new LRUCache<string, string>({ maxSize: maxCachedRooms, sizeCalculation: () => 1 })
   private readonly deps: SeatReconcilerDeps
 
   constructor(deps: SeatReconcilerDeps) {
@@ -57,12 +50,14 @@ export class SeatReconciler implements SeatCheck {
   }
 
   private async compare(live: SeatReconcilerDeps['live'], roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
-    const roomKey = hash('sha256', roomId, 'base64')
-    const previousCheckAt = this.lastCheckedAt.get(roomKey)
+    const previousCheckAt = (await this.deps.unchangedChecks.get(roomId, 'seats'))?.observedAt
     const observedAt = this.deps.now()
     const response = await live.getSeatList({ roomId })
     if (response.outcome !== 'ok') {
       return 'unanswered'
+    }
+    if (findVendorTimeIfAhead(live, observedAt) !== undefined) {
+      return 'skipped'
     }
 
     const life = getCurrentLife(roomId, room)
@@ -87,7 +82,7 @@ export class SeatReconciler implements SeatCheck {
 
     // A stale response confirms nothing, so it must not narrow the time range of the next change that is found.
     if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId, selectLife(life))) !== 'stale') {
-      this.lastCheckedAt.set(roomKey, observedAt)
+      await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt, fields: [] })
     }
     if (written.length === 0) {
       return 'unchanged'

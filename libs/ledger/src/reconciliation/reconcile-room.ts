@@ -1,10 +1,20 @@
 import type { KeyedMutex } from '#async'
 import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
-import { beganBefore, decideObservation, findFirstFactOfOpenLife, isBackfilled, type Observation, type RoomState } from '#room'
+import {
+  addMilliseconds,
+  beganBefore,
+  decideObservation,
+  findFirstFactOfOpenLife,
+  getOpenOperations,
+  isBackfilled,
+  type Observation,
+  type RoomState,
+} from '#room'
 import { deriveId } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
+import { findVendorTimeIfAhead, type VendorClock } from '../wrong-clock.js'
 
-export interface RoomReconciliationDeps {
+export interface RoomReconciliationDeps extends VendorClock {
   readonly live: LiveEngineClient
   readonly ledger: RoomLedger
   readonly now: () => string
@@ -17,15 +27,17 @@ type UnansweredCheck = { readonly outcome: 'unanswered'; readonly failure: Vendo
 
 /** Reads a room's current state from the vendor, without recording anything. */
 export const fetchRoomObservation = async (
-  { live, ledger, now }: RoomReconciliationDeps,
+  deps: RoomReconciliationDeps,
   roomId: string,
   operationId?: string,
 ): Promise<Observation | UnansweredCheck> => {
+  const { live, ledger, now } = deps
+  const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
   const observedAt = now()
   const response = await live.getRoomInfo({ roomId })
   const eventId = (name: string): string => deriveId('observation', roomId, observedAt, operationId ?? '', name)
-  const previousCheck = ledger.unchangedChecks.get(roomId)
-  const base = { roomId, observedAt, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
+  const vendorTime = findVendorTimeIfAhead(deps, observedAt)
+  const base = { roomId, observedAt, vendorTime, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
   if (response.outcome === 'ok') {
     const { owner, info, createdAt } = response.room
     const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
@@ -61,10 +73,14 @@ export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
   readonly decide?: typeof decideObservation
 }
 
+/** Returns true if the room has no open operation and no recent event. Otherwise, more callbacks may be in flight. */
+export const isRoomQuiet = (state: RoomState, now: string, quietMs: number): boolean =>
+  state.heardAt <= addMilliseconds(now, -quietMs) && getOpenOperations(state).length === 0
+
 /**
  * Runs a reconciliation check that no client requested. Whether the room should be checked is decided after the room's mutex is acquired.
- * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find the room and it may not be marked as
- *   destroyed yet
+ * @returns the outcome `skipped` if the room is not eligible, `clock-ahead` if the local clock is wrong, or `missing` if the vendor did not
+ *   find the room and it may not be marked as destroyed yet
  */
 export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
@@ -76,6 +92,9 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
     const observation = await fetchRoomObservation(deps, roomId)
     if ('failure' in observation) {
       return observation
+    }
+    if (observation.vendorTime !== undefined) {
+      return { outcome: 'clock-ahead' } as const
     }
     if (deps.hasBacklog?.()) {
       return { outcome: 'skipped' } as const
@@ -98,7 +117,9 @@ const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation
   // If a callback arrived during the vendor request, the response may be stale and does not prove that the room is unchanged.
   const wasOvertaken = state.heardAt >= observation.observedAt
   if (appended.length === 0 && observation.exists && state.life?.status === 'active' && !wasOvertaken) {
-    ledger.unchangedChecks.remember(observation)
+    const { roomId, observedAt, vendorTime, owner, info } = observation
+    const fields = Object.entries({ ...info, owner }).flatMap(([field, value]) => (value === undefined ? [] : [field]))
+    await ledger.unchangedChecks.remember(roomId, 'room', { observedAt: vendorTime ?? observedAt, fields })
   }
   const found = state.facts.filter(({ id }) => appended.includes(id)).toSorted((a, b) => a.revision - b.revision)
   return { outcome: 'checked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const

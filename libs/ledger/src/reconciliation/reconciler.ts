@@ -1,10 +1,12 @@
 import type { Logger } from 'pino'
 import type { RoomIndex } from '#index'
 import type { EventStore } from '#store'
+import type { CheckFile } from '../drift/check-file.js'
 import { createMassDeletionGuard } from '../drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../drift/drift-hold.js'
 import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
-import { GapRecovery, type GapRecoveryDeps } from '../drift/gap-recovery.js'
+import { GapEvidence } from '../drift/gap-evidence.js'
+import { PublicRoomScan, type PublicRoomScanDeps } from '../drift/public-rooms.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
 import type { SeatCheck } from './seat-check.js'
 import { createOperationReconciler } from './operation-reconciler.js'
@@ -16,9 +18,11 @@ const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 export const maxQuietMs = 3_000
 
-export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<GapRecoveryDeps, 'findGaps'> {
+export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<PublicRoomScanDeps, 'findGaps' | 'getCoveredSince'> {
   readonly store: EventStore
-  readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom' | 'status'>
+  readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom' | 'countActive' | 'status'>
+  /** If this is omitted, a restart forgets the checks that found no change. */
+  readonly checkFile?: CheckFile
   readonly isImporting: () => Promise<boolean>
   /** Returns true while callbacks wait in the inbox. All jobs pause until they are recorded. */
   readonly hasBacklog?: () => boolean
@@ -35,20 +39,20 @@ export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<GapRecovery
 }
 
 /**
- * Runs the background jobs that query the vendor. The operation reconciler resolves unconfirmed operations, the drift scan finds
- * changes that callbacks missed, and the gap recovery finds the rooms that a coverage gap hid.
+ * Runs the background jobs that query the vendor. The operation reconciler resolves unconfirmed operations, and the drift scan finds
+ * the changes and the public rooms that callbacks missed.
  */
 export const createReconciler = (deps: ReconcilerDeps) => {
   const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
+  // Background reconciliation calls the vendor at low priority, because no client is waiting for it.
+  const backgroundDeps = { ...deps, ...roomIndex, live: deps.live.inBackground() }
   const driftHold = createMassDeletionHold(store, now)
-  const deletionGuard = createMassDeletionGuard(driftHold, ({ missing, looked }) =>
+  const deletionGuard = createMassDeletionGuard(driftHold, new GapEvidence(backgroundDeps), ({ missing, looked }) =>
     logger.error(
       { missing, checked: looked },
       `${missing} of ${looked} rooms are missing at the vendor, so the drift scan has paused without marking them as destroyed. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID point to the right application, then accept or discard the deletion with POST /v1/drift`,
     ),
   )
-  // Background reconciliation calls the vendor at low priority, because no client is waiting for it.
-  const backgroundDeps = { ...deps, ...roomIndex, live: deps.live.inBackground() }
   const operationReconciler = createOperationReconciler({
     ...backgroundDeps,
     mayRecordAsGone: deletionGuard.mayRecordAsGone,
@@ -73,16 +77,19 @@ export const createReconciler = (deps: ReconcilerDeps) => {
         logger.info({ roomId, types }, `The drift scan found changes in room ${roomId} that no callback reported: ${types.join(', ')}`)
       }
     },
+    onClockAhead: () =>
+      logger.warn("The drift scan is waiting, because the clock is more than an hour ahead of the vendor's. Correct the clock"),
     onError: (err) => logger.error({ err }, 'The drift scan failed'),
   })
-  const gapRecovery = new GapRecovery({
+  const publicRoomScan = new PublicRoomScan({
     ...backgroundDeps,
+    rate: reconcileRate,
     quietMs,
     mayRecordAsGone: deletionGuard.mayRecordAsGone,
-    isReady: async () => roomIndex.status().caughtUp && !(await deps.isImporting()) && !(await deletionGuard.isHeld()),
-    hurryDriftScan: driftScan.hurry,
-    onAdopted: (roomId) => logger.info({ roomId }, `Adopted room ${roomId}, which was created during a coverage gap`),
-    onError: (err) => logger.error({ err }, 'The search for rooms that were created during a coverage gap failed'),
+    isReady: async () =>
+      !deps.hasBacklog?.() && roomIndex.status().caughtUp && deletionGuard.mayAdoptRooms() && !(await deps.isImporting()),
+    onAdopted: (roomId) => logger.info({ roomId }, `The drift scan adopted room ${roomId}, whose creation no callback reported`),
+    onError: (err) => logger.error({ err }, 'The drift scan of the public rooms failed'),
   })
   return {
     driftHold,
@@ -91,11 +98,12 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     start: (): void => {
       operationReconciler.start()
       driftScan.start()
-      if (reconcileRate > 0) {
-        gapRecovery.start()
-      }
+      publicRoomScan.start()
+      deps.checkFile?.start()
     },
-    stop: async (): Promise<void> => void (await Promise.all([operationReconciler.stop(), driftScan.stop(), gapRecovery.stop()])),
+    stop: async (): Promise<void> => {
+      await Promise.all([operationReconciler.stop(), driftScan.stop(), publicRoomScan.stop(), deps.checkFile?.stop()])
+    },
   }
 }
 export type Reconciler = ReturnType<typeof createReconciler>

@@ -2,8 +2,6 @@ import { isSharedStore, type EventLog } from '#store'
 import { listUnfinishedRewrites } from '../rewrite/erasure-journal.js'
 import { readRetentionPause } from './retention-pause.js'
 
-/** The local clock counts as wrong if it is this far ahead of the vendor's. */
-export const maxClockLeadMs = 3_600_000
 const maxSilenceDelayMs = 24 * 3_600_000
 
 const resumeHint = 'Place any missing holds, and then call POST /v1/retention/resume.'

@@ -43,10 +43,8 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
   ) {}
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {
-    const result = await reconcileRoom(
-      { live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now },
-      roomId,
-    )
+    const { liveEngine: live, ledger, roomMutex, clock } = this
+    const result = await reconcileRoom({ live, getClockReading: live.getClockReading, ledger, roomMutex, now: clock.now }, roomId)
     if (result.outcome !== 'checked') {
       return { refused: 'by-vendor', failure: result.failure }
     }

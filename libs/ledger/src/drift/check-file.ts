@@ -1,0 +1,127 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Logger } from 'pino'
+import { KeyedMutex, mapWithoutBlocking, PeriodicTask, yieldIfBusy } from '#async'
+import { replaceFileAtomically } from '#audit'
+import type { RoomIndex } from '#index'
+import { fieldChecks } from '#room'
+import type { RoomChecks, UnchangedRoomCache } from './unchanged-checks.js'
+
+const { arrayOf, isString, isTime, objectWith, optional } = fieldChecks
+
+export interface CheckFileDeps {
+  readonly dataDir: string
+  readonly cache: UnchangedRoomCache
+  readonly roomIndex: Pick<RoomIndex, 'activeRooms' | 'status'>
+  readonly logger: Logger
+}
+
+type SavedRoom = RoomChecks & { readonly key: string }
+
+/** A crash forgets the checks since the last save. */
+const saveIntervalMs = 20_000
+const pruneIntervalMs = 600_000
+const pageSize = 500
+
+const isRevision: fieldChecks.Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0
+const isCheck = objectWith({
+  observedAt: isTime,
+  fields: arrayOf(isString),
+  lastEvent: optional(objectWith({ revision: isRevision, key: isString })),
+})
+const areSavedRooms = arrayOf(objectWith({ key: isString, room: optional(isCheck), seats: optional(isCheck) }))
+
+/**
+ * Keeps the last checks of the active rooms in `DATA_DIR/checks.json`. A broadcast that ends while the service is stopped then counts up
+ * to its last check. The file is not in `derived/`, because the log cannot rebuild it.
+ */
+export class CheckFile {
+  private readonly path: string
+  private readonly mutex = new KeyedMutex()
+  private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
+  /** A failed run only leaves some ended rooms in the file until the next run. */
+  private readonly pruneTask = new PeriodicTask({
+    intervalMs: pruneIntervalMs,
+    run: (signal) => this.prune(signal),
+    onError: () => undefined,
+  })
+  private savedText = '[]'
+  private hasSaveFailed = false
+
+  /** Loads the file into the cache. */
+  constructor(private readonly deps: CheckFileDeps) {
+    this.path = join(deps.dataDir, 'checks.json')
+    for (const { key, ...checks } of this.read()) {
+      deps.cache.checksByRoomKey.set(key, checks)
+    }
+  }
+
+  start(): void {
+    this.saveTask.start()
+    this.pruneTask.start()
+  }
+
+  /** Saves the file without waiting for the store or the vendor. */
+  async stop(): Promise<void> {
+    void this.pruneTask.stop()
+    await Promise.all([this.saveTask.stop(), this.save()])
+  }
+
+  private read(): readonly SavedRoom[] {
+    try {
+      this.savedText = readFileSync(this.path, 'utf8')
+      const rooms: unknown = JSON.parse(this.savedText)
+      if (areSavedRooms(rooms)) {
+        return rooms as readonly SavedRoom[]
+      }
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+        return []
+      }
+    }
+    this.deps.logger.warn({ file: this.path }, `${this.path} cannot be read, so the next changes that checks find get wider time bounds`)
+    return []
+  }
+
+  private save(): Promise<void> {
+    const { path } = this
+    return this.mutex.runExclusive(path, async () => {
+      const rooms = await mapWithoutBlocking([...this.deps.cache.checksByRoomKey], ([key, checks]) => JSON.stringify({ key, ...checks }))
+      const text = `[${rooms.join(',\n')}]`
+      if (text === this.savedText) {
+        return
+      }
+      try {
+        await replaceFileAtomically(path, text)
+        this.savedText = text
+        this.hasSaveFailed = false
+      } catch (err) {
+        if (!this.hasSaveFailed) {
+          this.deps.logger.warn({ err, file: path }, `${path} cannot be written. Check its disk and permissions`)
+        }
+        this.hasSaveFailed = true
+      }
+    })
+  }
+
+  /** Forgets the rooms that have ended. */
+  private async prune(signal: AbortSignal): Promise<void> {
+    const { cache, roomIndex } = this.deps
+    const endedKeys = new Set(cache.checksByRoomKey.keys())
+    let after: string | undefined
+    do {
+      if (endedKeys.size === 0 || signal.aborted || !roomIndex.status().caughtUp) {
+        return
+      }
+      const roomIds = roomIndex.activeRooms({ limit: pageSize, after })
+      for (const roomId of roomIds) {
+        endedKeys.delete((await cache.readRoomKey(roomId)) ?? '')
+        await yieldIfBusy()
+      }
+      after = roomIds.at(-1)
+    } while (after !== undefined)
+    for (const key of endedKeys) {
+      cache.checksByRoomKey.delete(key)
+    }
+  }
+}
