@@ -42,9 +42,14 @@ export { HoldMeasurer, type HoldExtent } from './legal-holds/hold-measurer.js'
 export { holdScopes, type HoldScope, readLegalHolds, type LegalHold } from './legal-holds/hold-records.js'
 export { LegalHoldService } from './legal-holds/legal-holds.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './retention/retention.js'
-export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
-export { CheckFile } from './drift/check-file.js'
-export type { DriftCheckResult } from './drift/drift-scan.js'
+export {
+  massDeletionDecisions,
+  type MassDeletionDecision,
+  type MassDeletionHold,
+  type DriftScanState,
+} from './reconciliation/drift-hold.js'
+export { CheckFile } from './reconciliation/check-file.js'
+export type { DriftCheckResult } from './reconciliation/drift-scan.js'
 export type { SeatCheck, SeatCheckOutcome } from './reconciliation/seat-check.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
 export { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier } from './reading/position-waiter.js'

@@ -16,7 +16,7 @@ import {
   type Operation,
   type RoomState,
 } from '#room'
-import { UnchangedRoomCache } from './drift/unchanged-checks.js'
+import { UnchangedRoomCache } from './unchanged-checks.js'
 import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
 import { readFinishedOperation } from './reading/room-as-of.js'
 import { createGenerationReader } from './reading/room-generations.js'

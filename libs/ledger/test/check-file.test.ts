@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { CheckFile } from '../src/drift/check-file.js'
-import { UnchangedRoomCache } from '../src/drift/unchanged-checks.js'
+import { CheckFile } from '../src/reconciliation/check-file.js'
+import { UnchangedRoomCache } from '../src/unchanged-checks.js'
 
 let dataDir: string
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { PublicRoomScan } from '../src/drift/public-rooms.js'
+import { PublicRoomScan } from '../src/reconciliation/public-rooms.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { createRoomIds } from './drift-fixture.js'
 

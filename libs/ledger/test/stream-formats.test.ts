@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createNonRoomEvent, filterForeignEvents } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createMassDeletionHold } from '../src/drift/drift-hold.js'
+import { createMassDeletionHold } from '../src/reconciliation/drift-hold.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 
 const now = (): string => '2026-01-01T00:00:00.000Z'

@@ -8,7 +8,7 @@ import {
   ledgerActor,
   type RoomState,
 } from '#room'
-import type { UnchangedRoomCache } from '../drift/unchanged-checks.js'
+import type { UnchangedRoomCache } from '../unchanged-checks.js'
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
 import { findVendorTimeIfAhead } from '../wrong-clock.js'

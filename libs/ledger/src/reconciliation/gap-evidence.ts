@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import { findFirstFactOfOpenLife, maxTimestamp, type GapSpan, type TimeSpan } from '#room'
-import type { RoomReconciliationDeps } from '../reconciliation/reconcile-room.js'
+import type { RoomReconciliationDeps } from './reconcile-room.js'
 
 export interface GapEvidenceDeps extends Pick<RoomReconciliationDeps, 'ledger' | 'live'> {
   readonly findGaps: (span: TimeSpan) => readonly GapSpan[]

@@ -10,8 +10,8 @@ import {
   type RoomState,
   type TimeSpan,
 } from '#room'
-import type { SeatCheck } from '../reconciliation/seat-check.js'
-import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
+import type { SeatCheck } from './seat-check.js'
+import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from './reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**

@@ -1,7 +1,7 @@
 import { PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { decideObservation, type GapSpan, type TimeSpan } from '#room'
-import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
+import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface PublicRoomScanDeps extends BackgroundReconciliationDeps, Pick<RoomIndex, 'countActive'> {
   /** The drift scan's rate, in rooms per second. 0 disables the scan. */
