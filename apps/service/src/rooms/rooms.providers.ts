@@ -35,6 +35,7 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
       ledger,
       roomMutex,
       live,
+      getClockReading: live.getClockReading,
       now: clock.now,
       requireReason: settings.requireReason,
       scheduleReconcile: reconciler.scheduleReconcile,
