@@ -21,6 +21,7 @@ const listHeadingAnchors = (text: string) =>
 it('the documentation links only to pages and headings that exist', async () => {
   const pages = [
     'README.md',
+    'README.zh-CN.md',
     'CONTRIBUTING.md',
     'CHANGELOG.md',
     ...(await readdir('docs', { recursive: true })).map((file) => `docs/${file}`),
