@@ -1,6 +1,8 @@
 /** Describes each field of a room's events once. Validation, erasure, and legal holds all read these rules. */
 import type { livesEmptiedEventType } from './emptied-lives.js'
 import type { RoomEvent, RoomInfo } from './events.js'
+import { factTypes } from './fact-types.js'
+import { isObject } from './field-checks.js'
 import {
   arrayOf,
   boolean,
@@ -96,3 +98,13 @@ const rulesByType: ReadonlyMap<string, FieldRules> = new Map(Object.entries({ ..
 
 /** Returns the rules for an event's `data`, or undefined if events of this type do not belong to a room. */
 export const findEventRules = (type: string): FieldRules | undefined => rulesByType.get(type)
+
+const accountFieldsByFactType: ReadonlyMap<string, readonly string[]> = new Map(
+  factTypes.map((type) => [type, Object.entries(findEventRules(type)!).flatMap(([name, { kind }]) => (kind === 'account' ? [name] : []))]),
+)
+
+/** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
+export const listAccountsOfFact = ({ type, data }: { readonly type: string; readonly data: unknown }): readonly string[] =>
+  (accountFieldsByFactType.get(type) ?? [])
+    .flatMap((name) => (isObject(data) ? data[name] : []))
+    .filter((value) => typeof value === 'string')

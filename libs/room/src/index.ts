@@ -15,7 +15,7 @@
 // The events in a room's stream.
 export * from './events.js'
 export * from './fact-types.js'
-export { findEventRules, roomInfoRules } from './event-rules.js'
+export { findEventRules, listAccountsOfFact, roomInfoRules } from './event-rules.js'
 export type { FieldRule, StringKind } from './field-rules.js'
 export * from './per-room-streams.js'
 export * from './room-stream.js'

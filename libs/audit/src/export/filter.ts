@@ -1,5 +1,5 @@
 import { restoresStream } from '#audit/verify'
-import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
+import { isOnAirEventType, toOnAirStreamName, toRoomStreamName, listAccountsOfFact } from '#room'
 import type { RecordedEvent } from '#store/event'
 
 /** Selects the events in an export. An omitted field matches every event. */
@@ -50,11 +50,11 @@ export const matchesExportFilter = (
   if (to !== undefined && !(typeof occurredAt === 'string' && occurredAt < to)) {
     return false
   }
-  return account === undefined || listNamedAccounts({ data, metadata }).includes(account)
+  return account === undefined || listNamedAccounts({ type, data, metadata }).includes(account)
 }
 
 /** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
-export const listNamedAccounts = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>): readonly string[] => {
+export const listNamedAccounts = ({ type, data, metadata }: Pick<EventContent, 'type' | 'data' | 'metadata'>): readonly string[] => {
   const parameters = getField(data, 'parameters')
   const admins = getField(data, 'admins')
   const accounts: readonly unknown[] = [
@@ -66,6 +66,8 @@ export const listNamedAccounts = ({ data, metadata }: Pick<EventContent, 'data' 
     getField(parameters, 'newOwner'),
     getField(getField(metadata, 'actor'), 'id'),
     ...(Array.isArray(admins) ? admins : []),
+    // The fields above match in events of any type. This adds the accounts that a fact has under other names.
+    ...listAccountsOfFact({ type, data }),
   ]
   return accounts.filter((account) => typeof account === 'string')
 }

@@ -1,7 +1,7 @@
 import { yieldIfBusy } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
-import { getRoomIdOfStream, toOnAirStreamName, toRoomStreamName } from '#room'
+import { getRoomIdOfStream, toOnAirStreamName, toRoomStreamName, selectFactTypes } from '#room'
 import type { EventLog } from '#store'
 import { toBotAccount } from '../stored-events/named-accounts.js'
 import { readLastVisibleEvent, toPages } from '../stored-events/stream-pages.js'
@@ -26,7 +26,7 @@ const indexTimeoutMs = 2_000
 /** Stored callbacks have no index by account. A hold that matches only later ones keeps its warning. */
 const maxSearchedCallbacks = 10_000
 /** The events that can name an account which has neither taken part nor acted in the room. */
-const otherNamingTypes = ['RoomAdminsChanged', 'RoomObserved', 'RoomCreationRequested', 'OwnerChangeRequested']
+const otherNamingTypes = [...selectFactTypes('members'), 'RoomObserved', 'RoomCreationRequested', 'OwnerChangeRequested']
 
 const listNames = ({ account }: LegalHoldSubject): readonly string[] => (account === undefined ? [] : [account, toBotAccount(account)])
 

@@ -1,4 +1,5 @@
 import type { Actor, RoomEvent } from '../events.js'
+import { listAccountsOfFact } from '../event-rules.js'
 import { isFact } from '../fact-types.js'
 import { isRequest } from '../operations.js'
 import type { RoomActors } from '../room-state.js'
@@ -40,7 +41,7 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
     const actorKey = getActorKey(actor)
     const isNew = isAction && actor.kind !== 'system' && !actorKeys.has(actorKey)
     const namedBefore = actor.kind === 'account' && mentionedAccounts.has(actor.id)
-    for (const account of getMentionedAccounts(event)) {
+    for (const account of listAccountsOfFact(event)) {
       mentionedAccounts.add(account)
     }
     if (!isNew) {
@@ -89,17 +90,3 @@ const findOwnersAtFacts = (placed: AnomalySearchInput['placed']): ReadonlyMap<st
 
 const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>
   a.occurredAt < b.occurredAt ? -1 : a.occurredAt > b.occurredAt ? 1 : 0
-
-const getMentionedAccounts = (event: RoomEvent): readonly string[] => {
-  switch (event.type) {
-    case 'RoomCreated':
-    case 'RoomObserved':
-      return event.data.owner === undefined ? [] : [event.data.owner]
-    case 'OwnerChanged':
-      return event.data.from === undefined ? [event.data.to] : [event.data.from, event.data.to]
-    case 'RoomAdminsChanged':
-      return event.data.admins
-    default:
-      return []
-  }
-}
