@@ -12,7 +12,7 @@ const runProjectionsSetting = 'EVENTSTORE_RUN_PROJECTIONS=All'
 const explanations: Partial<Record<ProjectionErrorReason, string>> = {
   Off: `projections are disabled. Start the server with ${runProjectionsSetting}`,
   NotAuthorized: 'the user may not manage projections. Connect as a member of the group $admins or $ops',
-  NotFound: 'the projection does not exist. A running service deploys it within seconds',
+  NotFound: 'the projection does not exist. Restart the service to deploy it',
 }
 
 const explainRejection = (reason: ProjectionErrorReason): string =>
