@@ -78,6 +78,14 @@ it('reads only the first rewrite, the last known one, and the new ones after a r
   expect(chunksRead).toBe(5)
 })
 
+it('delays a read that starts while a backlog of rewrites is loading', async () => {
+  const store = await open(path)
+  await eraseElsewhere(20)
+  const firstRewrite = new Promise((resolve) => store.invalidation.subscribe(resolve))
+
+  await Promise.all([store.syncRewrites(), firstRewrite.then(() => expectErased(store, 20))])
+})
+
 it('continues from the files that a crash leaves', async () => {
   const store = await open(path)
   await eraseElsewhere(10)

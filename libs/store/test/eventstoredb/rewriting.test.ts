@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { EventStore, LogBatch, RecordedEvent, EventReplacement } from '#store'
 import { describeEventStoreConformance } from '../conformance.js'
 import { createMemoryStore } from '../memory-store.js'
@@ -25,6 +25,19 @@ describe('a store whose events were rewritten', () => {
     await anonymizeStream(store, 'room-ann')
     return { store, close: () => store.close() }
   })
+})
+
+it('skips a long run of expired events in a few reads', async () => {
+  const server = createMemoryStore()
+  const { store } = await createRewritableStore(server)
+  await appendOk(store, 'room-old', numberedEvents(100))
+  await appendOk(store, 'room-new', numberedEvents(1))
+  const expired = await collect(store.readStream('room-old'))
+  await store.rewrite(expired.map((before) => ({ before, after: { ...before, stream: 'emptied-1' } })))
+  const readAll = vi.spyOn(server, 'readAll')
+
+  expect(await collect(store.readAll({ prefixes: ['room-'], limit: 1 }))).toMatchObject([{ stream: 'room-new' }])
+  expect(readAll.mock.calls.length).toBeLessThan(10)
 })
 
 describe('rewriting events on EventStoreDB', () => {

@@ -27,6 +27,9 @@ export class OverlayLoader {
   /** The number of log replacements when the overlay was loaded, or -1 before the first load. */
   private loadedAtCount = -1
   private hasFileFailed = false
+  /** True from the first new chunk until a sync has reached the end of the stream. */
+  private hasBacklog = false
+  private backlogSync: Promise<bigint> | undefined
 
   /** @param path The file that keeps the overlay for the next start. Default: a temporary file. */
   constructor(
@@ -52,8 +55,16 @@ export class OverlayLoader {
         this.abandonFile(error)
         await this.reload()
       }
+      this.hasBacklog = false
       return this.overlay.position
     })
+  }
+
+  /** Call this before a read, because the rest of a half-loaded backlog may erase its events. @throws StoreUnavailableError */
+  async finishBacklog(): Promise<void> {
+    if (this.hasBacklog) {
+      await (this.backlogSync ??= this.sync().finally(() => (this.backlogSync = undefined)))
+    }
   }
 
   /** Close the store first, which ends a load in flight. */
@@ -185,6 +196,7 @@ export class OverlayLoader {
   }
 
   private addEvent(overlay: RewriteOverlay, event: RecordedEvent): void {
+    this.hasBacklog = true
     if (event.position > this.newestSeenPosition) {
       this.newestSeenPosition = event.position
     }

@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import { KeyedMutex } from '#async'
 import {
   createNonRoomEvent,
+  readMatchingFromLog,
   StoreUnavailableError,
   StreamAccessDeniedError,
   type RawEventStore,
@@ -50,6 +51,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     stream: string,
     { direction = 'forwards', from, limit = Infinity }: ReadStreamOptions,
   ): AsyncGenerator<RecordedEvent> {
+    await loader.finishBacklog()
     const isForward = direction === 'forwards'
     const segments = loader.overlay.getSegments(stream)
     let remaining = limit
@@ -73,31 +75,16 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     }
   }
 
-  async function* readAll({ after, prefixes, limit = Infinity }: ReadAllOptions): AsyncGenerator<RecordedEvent> {
-    let remaining = limit
-    let position = after
-    let mayHaveMore = true
-    while (mayHaveMore && remaining > 0) {
-      const requestedCount = remaining
-      let receivedCount = 0
-      const options = {
-        after: position,
-        prefixes: prefixes && loader.overlay.toServerPrefixes(prefixes),
-        limit: finiteOrUndefined(requestedCount),
-      }
-      for await (const serverEvent of store.readAll(options)) {
-        receivedCount += 1
-        position = serverEvent.position
-        const event = loader.overlay.apply(serverEvent)
-        if (matchesPrefixes(event.stream, prefixes)) {
-          remaining -= 1
-          yield event
-        }
-      }
-      // If the server's page was full and some events were filtered out here, read more to reach the limit.
-      mayHaveMore = receivedCount === requestedCount
+  async function* readRewrittenLog({ after, prefixes, limit = Infinity }: ReadAllOptions): AsyncGenerator<RecordedEvent> {
+    await loader.finishBacklog()
+    const options = { after, prefixes: prefixes && loader.overlay.toServerPrefixes(prefixes), limit: finiteOrUndefined(limit) }
+    for await (const event of store.readAll(options)) {
+      yield loader.overlay.apply(event)
     }
   }
+
+  const readAll = (options: ReadAllOptions): AsyncGenerator<RecordedEvent> =>
+    readMatchingFromLog(readRewrittenLog, options, ({ stream }) => matchesPrefixes(stream, options.prefixes))
 
   const readLastRevision = async (stream: string): Promise<number> => {
     for await (const last of readStream(stream, { direction: 'backwards', limit: 1 })) {
@@ -184,6 +171,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
       if (batch.events.some(({ stream }) => stream === overlayStream)) {
         await syncRewrites()
       }
+      await loader.finishBacklog()
       if (!hasRewrites()) {
         yield batch
         continue
