@@ -1,8 +1,9 @@
 import { openStore } from '#ledger/open'
 import { activitySettings } from '../../support/activity.js'
 import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
-import { buildDerivedFiles, generateAgedLines } from '../aged-ledger.js'
+import { generateAgedLines } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
+import { createCallbackSender } from '../callback-load.js'
 import { seedExpiredRooms } from '../expired-ledger.js'
 import { importLines } from '../ledger.js'
 import type { Measurement } from '../measurement.js'
@@ -72,7 +73,15 @@ const prepareRestart = async (bench: Bench, rooms: number, url?: string) => {
     return ledger
   })
   const settings = { ...toSettings(prefix, url), RETENTION_DAYS: '30' }
-  const { directory } = await bench.keep(`expired-rooms-${rooms}-indexed`, (dataDir) => buildDerivedFiles(bench, dataDir, settings))
+  const { directory } = await bench.keep(`expired-rooms-${rooms}-indexed`, async (dataDir) => {
+    const service = await bench.service(dataDir, settings)
+    // The projections' status looks for the newest fact, and would otherwise search all the placeholders.
+    const send = createCallbackSender(bench, service, { run: 'live', shape: 'lives', rooms: 1, startedAt: Date.now() })
+    await send({ connections: 1, count: 1 })
+    await service.caughtUp()
+    await service.stop()
+    return {}
+  })
   return async () => {
     const startedAt = performance.now()
     const service = await bench.service(directory, settings)
