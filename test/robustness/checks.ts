@@ -11,6 +11,7 @@ import { checkBroadcasts, checkViewsMatchLog, toRoomState } from './model/views.
 import { read, readExport, readList, readViews, toRoomPath, untilFinished, verifyExportText } from './reading.js'
 import { clock } from './simulation/clock.js'
 import type { Instance } from './simulation/instance.js'
+import { checkKeyChanges } from './steps/keys.js'
 import { passDays } from './steps/operations.js'
 import { consume } from './steps/readers.js'
 import { listRepeatable, reconcile, retryCommands } from './steps/traffic.js'
@@ -147,6 +148,7 @@ export const checkEnd = async (system: System): Promise<void> => {
   }
   await checkSettled(system, instance)
   await untilFinished(() => checkDecisions(system, instance))
+  await untilFinished(() => checkKeyChanges(system, instance))
   await untilFinished(async () => checkCoverage(await readList(instance, '/v1/coverage'), system.model, system.firstFaultAt))
   await repeatEverything(system, instance)
   if (system.model.retentionScope) {

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { isOwed, mentions } from '../model/callback.js'
 import { ensure } from '../model/invariants.js'
 import type { Hold } from '../model/model.js'
+import { changeKey } from './keys.js'
 import { anyPerson, anyRoom, defineStep, pick } from './step.js'
 
 const reason = 'requested by counsel'
@@ -84,6 +85,8 @@ export const toggleWebhook = defineStep({
   weight: 2,
   args: {},
   run: async (system, instance) => {
+    // Both chores share a step, because a new step would change the lifetimes of the fixed seeds.
+    changeKey(system)
     const { webhooks, vendor } = system
     const activeName = webhooks.keys().find((name) => webhooks.get(name) === 'active')
     const name = activeName ?? `hook-${webhooks.size}`
