@@ -13,7 +13,6 @@ export type { OidcVerifier } from './auth/oidc.js'
 export type { AuthorizationCodeFlow, AuthorizationCodeFlowSecrets, SignInResult } from './auth/code-flow.js'
 export { createSealedCookie, type SealedCookie } from './auth/sealed-cookie.js'
 /** OIDC is loaded on demand, because few deployments use it and its dependencies are slow to load. */
-export const loadOidc = () => import('./auth/oidc.js')
 export const loadAuthorizationCodeFlow = () => import('./auth/code-flow.js')
 export { isIpInRanges } from './http/ip-addresses.js'
 export { registerRequestChecks } from './http/request-checks.js'

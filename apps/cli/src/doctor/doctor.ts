@@ -8,6 +8,7 @@ import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkInbox } from './check-inbox.js'
+import { checkIssuer } from './check-issuer.js'
 import { checkRetentionPause } from './check-retention-pause.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
@@ -98,6 +99,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !isVariableSet(env, 'API_KEYS_FILE'))
+  yield* await checkIssuer(settings)
   yield checkAuditKey(settings)
   if (settings.audit.checkpointSink === undefined) {
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')

@@ -137,6 +137,7 @@ export const healthTexts = {
       'real-vendor': ['Connect to the real vendor', '连接真实的服务商'],
       'recent-backup': ['Back up the ledger every day', '每天备份账本'],
       'api-keys': ['Give each client its own API key', '为每个客户端分配单独的 API 密钥'],
+      'oidc-permissions': ['Take permissions only from assigned roles', '仅根据已分配的角色授予权限'],
       'ledger-origin': ['Give the ledger a unique name', '为账本设置唯一的名称'],
       'checkpoint-sink': ['Copy checkpoints to external storage', '将检查点复制到外部存储'],
       'reason-required': ['Require a reason for commands', '要求命令说明原因'],
@@ -157,6 +158,10 @@ export const healthTexts = {
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
       'recent-backup': [undefined, '最近 26 小时内没有已知的备份：请每天运行 room-ledger backup。'],
       'api-keys': [undefined, '正在使用试用密钥：请在 API_KEYS_FILE 中为每个客户端设置自己的密钥。'],
+      'oidc-permissions': [
+        undefined,
+        '没有设置 OIDC_PERMISSIONS_CLAIM，而控制台登录会请求 admin：如果身份提供方照单授予，所有用户都会成为管理员。请将其设为包含角色的声明。',
+      ],
       'ledger-origin': [
         undefined,
         'LEDGER_ORIGIN 仍是默认值：其他账本的检查点也使用这个名称。请在首次启动前选定自己的名称，之后不再更改。',

@@ -799,7 +799,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List requests that required the audit:read or admin scope, newest first
+     * List audit and admin requests, downloads of broadcasts, and changes of API keys, newest first
      * @description Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAccesses']

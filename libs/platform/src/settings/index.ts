@@ -24,3 +24,5 @@ export { isHashOfWeakSecret, findSecretWeakness } from './published-secrets.js'
 export { assertFreePort, getStartupExitCode, SettingsError, probeListenAddress, type SettingProblem } from './settings-error.js'
 export { createSettingsReader } from './settings-reader.js'
 export { findVendorAppMismatch } from './validate-ledger-app.js'
+/** Loaded on demand, because few deployments use OIDC and its dependencies are slow to load. */
+export const loadOidc = () => import('../auth/oidc.js')

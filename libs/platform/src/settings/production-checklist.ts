@@ -47,11 +47,16 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     'metrics-closed': !isLocal || isBehindProxy || metricsScope !== undefined,
     // Without TLS, the driver does not send the password. In that case, this item applies only if the URL contains the default password.
     'store-password': hasStorePassword && (hasStoreTls || hasDefaultPassword),
+    'oidc-permissions': settings.oidcClient?.scope.split(/\s+/).some((scope) => /(^|\/)admin$/.test(scope)) ?? false,
     'store-tls': eventStore.kind === 'eventstoredb',
   }
   const checks: Readonly<Record<string, Check>> = {
     'real-vendor': [!settings.sandbox, 'LIVE_BASE_URL points to a sandbox instead of the vendor, so the rooms are not real'],
     'api-keys': [false, 'API_KEYS_FILE is not set, so clients do not have their own API keys'],
+    'oidc-permissions': [
+      settings.oidc?.permissionsClaim !== undefined,
+      'OIDC_PERMISSIONS_CLAIM is not set, and console sign-in requests admin. A provider that grants requested scopes makes every user an admin. Set it to the claim that has the assigned roles',
+    ],
     'ledger-origin': [
       !ledgerOrigin.startsWith('room-ledger.local/'),
       'LEDGER_ORIGIN still has its default value, so checkpoints do not uniquely identify this ledger. Set it before you start the service for the first time, because it cannot be changed later',
