@@ -86,7 +86,10 @@ export class ReadModelMonitor {
   private async checkAll(): Promise<void> {
     for (const [name, model] of Object.entries(this.models)) {
       const { source, detector } = model
-      const isStuck = await detector.isStalled({ position: source.position(), failures: source.failures() }, () => this.store.head())
+      // An empty tree is built only after the room index.
+      const isWaiting = name === 'tree' && source.position() < 0n && source.failures() === 0 && !this.roomIndex.status().caughtUp
+      const isStuck =
+        !isWaiting && (await detector.isStalled({ position: source.position(), failures: source.failures() }, () => this.store.head()))
       if (!isStuck) {
         model.stuckAt = undefined
       } else if (!model.stuckAt) {
