@@ -140,9 +140,10 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     options.extraSteps,
     options.hasProxy && { outageInFront, declareGap },
   )
-  const weightedCommands = Object.entries(steps)
-    .filter(([, step]) => engine === 'sqlite' || !step.isSqliteOnly)
-    .map(([name, step]) => ({ weight: step.weight, arbitrary: toCommands(name, step, options) }))
+  const weightedCommands = Object.entries(steps).map(([name, step]) => ({
+    weight: step.weight,
+    arbitrary: toCommands(name, step, options),
+  }))
 
   const live = async (commands: Iterable<fc.AsyncCommand<Model, System>>, trace: string[]): Promise<void> => {
     await using system = new System(engine, trace)

@@ -8,7 +8,6 @@ export interface Step<Args = Record<string, unknown>> {
   readonly args: { readonly [Name in keyof Args]: fc.Arbitrary<Args[Name]> }
   /** The next step never begins before this one has ended. Earlier steps may still be in flight. */
   readonly isBlocking?: boolean
-  readonly isSqliteOnly?: boolean
   /** Acts on the system, and tells the model what the responses promise. The instance may be down or cut off. */
   run(system: System, instance: Instance, args: Args): Promise<void>
 }
