@@ -174,7 +174,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   it('the documented commands back up and restore a ledger on EventStoreDB', async () => {
     await stop('SIGTERM')
     const server = await startDouble()
-    const onServer = `export EVENT_STORE_URL='${server.url}' from=${await getBackupPath()}`
+    const onServer = `export EVENT_STORE_URL='${server.url}' AUDIT_SIGNING_KEY_FILE=data/audit-key.pem from=${await getBackupPath()}`
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
     expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, 'room-ledger backup /var')}`)).toContain('Backed up and verified')
