@@ -1,5 +1,5 @@
 import { StoreUnavailableError, type EventStore } from '#store'
-import { roomMovesStream } from '../../libs/ledger/src/history-marks.js'
+import { roomMovesStream } from '../../libs/ledger/src/common/history-marks.js'
 
 export interface WriteFault {
   /** The write that fails, counted from 1. */

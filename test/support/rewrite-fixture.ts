@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest'
 import { chunkForAppend, type EventStore, type JsonObject } from '#store'
 import { erasureRequester, now, type ErasureFixture } from './erasure-fixture.js'
-import { createApiClientEventMetadata, deriveId } from '../../libs/ledger/src/envelope.js'
+import { createApiClientEventMetadata, deriveId } from '../../libs/ledger/src/common/envelope.js'
 import { AccountErasureService, createRetentionService, LegalHoldService, RewriteRunner, type SettledCheck } from '#ledger'
 import { createTestLogger } from './test-logger.js'
 

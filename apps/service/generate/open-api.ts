@@ -40,7 +40,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
   const responses = readResponseSchemas(controllers.toSorted(), {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
-    listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
+    listAccesses: ['libs/ledger/src/auditing/access-log.ts', 'AccessPage'],
     listOwnerChanges: ownerChangesPage,
     listAuditOwnerChanges: ownerChangesPage,
     listActivity: ['apps/service/src/audit/queries/list-activity.handler.ts', 'ActivityPage'],

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { CheckFile } from '../src/reconciliation/check-file.js'
-import { UnchangedRoomCache } from '../src/unchanged-checks.js'
+import { UnchangedRoomCache } from '../src/rooms/unchanged-checks.js'
 
 let dataDir: string
 beforeEach(() => {

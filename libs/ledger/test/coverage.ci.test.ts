@@ -10,7 +10,7 @@ import { silentLogger as logger } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { CoverageLog } from '../src/coverage/coverage-log.js'
 import { confirmInboxesOffline, Coverage, hasSilentInstance, RunTracker } from '../src/coverage/index.js'
-import { markRestored } from '../src/history-marks.js'
+import { markRestored } from '../src/common/history-marks.js'
 import { withRawView } from '../../../test/support/raw-view.js'
 
 const day = 86_400

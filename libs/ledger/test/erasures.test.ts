@@ -7,7 +7,7 @@ import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { toMerkleLeaf } from '#audit'
 import { createErasuresAlone } from '../../../test/support/rewrite-fixture.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 import { withRawView } from '../../../test/support/raw-view.js'
 

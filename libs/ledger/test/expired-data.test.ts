@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { filterForeignEvents } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createApiClientEventMetadata } from '../src/envelope.js'
+import { createApiClientEventMetadata } from '../src/common/envelope.js'
 import { readExpiredCallbacks } from '../src/retention/expired-data.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 

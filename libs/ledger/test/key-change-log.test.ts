@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { withWriteFault } from '../../../test/support/faulty-store.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createAccessLog } from '../src/index.js'
-import { KeyChangeLog } from '../src/key-change-log.js'
+import { KeyChangeLog } from '../src/auditing/key-change-log.js'
 
 const stamp = { sdkAppId: 1, now: () => new Date().toISOString() }
 const key = (id: string, fingerprint = 'first', scopes = ['admin']) => ({ id, fingerprint, scopes, mayActFor: false })

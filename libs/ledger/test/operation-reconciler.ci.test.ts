@@ -4,7 +4,7 @@ import { createClock } from '#store'
 import type { LiveEngineClient } from '#live-engine'
 import { decideRequest, isOperationOpen, type Operation } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { PublicRoomScan } from '../src/reconciliation/public-rooms.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { createRoomIds } from './drift-fixture.js'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance', 'Date'] }))

@@ -2,9 +2,9 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { JsonObject } from '#store'
 import { defaultLateCallbackMs, type Anomaly } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createAnomalyListReader } from '../src/anomalies/read-anomalies.js'
-import { isRefusal } from '../src/refusal.js'
-import { createRoomLedger, type RoomLedger } from '../src/room-ledger.js'
+import { createAnomalyListReader } from '../src/auditing/anomalies/read-anomalies.js'
+import { isRefusal } from '../src/common/refusal.js'
+import { createRoomLedger, type RoomLedger } from '../src/rooms/room-ledger.js'
 
 const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17) + ms).toISOString()
 const stamp = { sdkAppId: 1, now: () => at(0) }

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import { decideObservation, decideRequest, type OperationCommand } from '#room'
-import { deriveId } from '../src/envelope.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { deriveId } from '../src/common/envelope.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 
 const command: OperationCommand = {
   operationId: 'operation-1',

@@ -8,7 +8,7 @@ import { decideRequest, type Operation } from '#room'
 import { getIdempotencyStreamName, deriveOperationId } from '../src/operations/idempotency.js'
 import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { withRawView } from '../../../test/support/raw-view.js'
 
 type Request = Omit<OperationRequest, 'callVendor'>

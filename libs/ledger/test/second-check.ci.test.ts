@@ -12,7 +12,7 @@ import {
   type OperationParameters,
 } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createRoomLedger } from '../src/room-ledger.js'
+import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 

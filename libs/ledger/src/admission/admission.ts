@@ -1,5 +1,5 @@
 import { StreamAccessDeniedError, type EventStore } from '#store'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { Candidate, Exclusion } from './candidate.js'
 import { findRepeatedCallbacks } from './erased-duplicates.js'
 import { ErasedEventFinder, type EventIndex } from './erased-event-finder.js'

@@ -6,7 +6,7 @@ import { listErasedCallbackTimes, maxVendorClockLeadMs, noCallbackTime } from '#
 import { StoreUnavailableError, type EventLog, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
 import { readOptionalStream } from '../stored-events/stream-pages.js'
-import { callbackStreams } from '../streams.js'
+import { callbackStreams } from '../common/streams.js'
 import type { ErasureBounds } from './erasure-tracker.js'
 
 export type EventIndex = Pick<AuditLog, 'readEvents' | 'indexOf' | 'position' | 'status'>

@@ -2,7 +2,7 @@ import { KeyedMutex } from '#async'
 import { maxTimestamp } from '#room'
 import { readLastOwnEvent, type EventLog, type RecordedEvent } from '#store'
 import { erasureJournalStream, resumedStream } from '../rewrite/erasure-journal.js'
-import { erasuresStream } from '../streams.js'
+import { erasuresStream } from '../common/streams.js'
 
 /** Where the ledger's erasures are in the log, including those that are unfinished. */
 export interface ErasureBounds {

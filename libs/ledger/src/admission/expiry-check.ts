@@ -4,11 +4,11 @@ import type { EventLog } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import { getRetentionCutoff } from '../retention/expired-data.js'
 import { RetentionCutoffTracker } from '../retention/retention-cutoff.js'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import { readBodyValues, readRoomAndTime } from '../stored-events/callback-body.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
-import { isStoredCallbackStream } from '../streams.js'
+import { isStoredCallbackStream } from '../common/streams.js'
 import { summarizeCandidate, type Candidate } from './candidate.js'
 
 export interface RetentionPolicy {

@@ -10,7 +10,7 @@ import {
   toRoomStreamName,
   type RoomState,
 } from '#room'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { CallbackReceipt } from './receipt.js'
 
 export interface FactAppenderDeps {

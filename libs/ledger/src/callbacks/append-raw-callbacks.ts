@@ -2,7 +2,7 @@ import { importedCallbackSource } from '#live-engine'
 import { isBeforeHook } from '#room'
 import { createDeduplicatingAppender, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { ignoreIndexError, type EventIndex } from '../admission/erased-event-finder.js'
-import type { EnvelopeContext } from '../envelope.js'
+import type { EnvelopeContext } from '../common/envelope.js'
 import { toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'
 
 export interface RawCallbackAppenderDeps extends EnvelopeContext {

@@ -1,7 +1,7 @@
 import type { ParsedCallback } from '#live-engine'
 import { toOnAirStreamName, toRoomStreamName, type CallbackEvidence } from '#room'
 import type { Candidate } from '../admission/candidate.js'
-import type { EnvelopeContext } from '../envelope.js'
+import type { EnvelopeContext } from '../common/envelope.js'
 import { getOnAirEventId, listAccountEventIds } from '../on-air/hidden-duplicates.js'
 import type { OnAirWrite } from '../on-air/on-air-recorder.js'
 import { getRawCallbackStreamName, toRawCallbackEvent, type PassthroughCallback } from './raw-callback.js'

@@ -3,10 +3,10 @@ import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent
 import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import type { AuditLog } from '#audit'
-import { deriveId, createApiClientEventMetadata } from '../envelope.js'
-import type { Refusal } from '../refusal.js'
+import { deriveId, createApiClientEventMetadata } from '../common/envelope.js'
+import type { Refusal } from '../common/refusal.js'
 import type { BeforeHookResponse } from '../stored-events/stored-callback.js'
-import { quarantinePrefix } from '../streams.js'
+import { quarantinePrefix } from '../common/streams.js'
 import type { CallbackReceipt } from './receipt.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 

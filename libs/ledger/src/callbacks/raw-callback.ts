@@ -1,8 +1,8 @@
 import type { EventToAppend, JsonObject } from '#store'
 import { cloudRecordingCallbackType, type ParsedCallback } from '#live-engine'
-import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
+import { deriveId, createSalt, type EnvelopeContext } from '../common/envelope.js'
 import type { BeforeHookResponse } from '../stored-events/stored-callback.js'
-import { keptCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
+import { keptCallbackStreamPrefix, quarantinePrefix } from '../common/streams.js'
 
 /** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {

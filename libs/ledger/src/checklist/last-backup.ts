@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { withTimeout } from '#async'
 import type { ChecklistItem, Settings } from '#platform/settings'
 import { createNonRoomEvent, isSharedStore, readLastOwnEvent, type EventLog, type EventStore } from '#store'
-import { backupsStream } from '../streams.js'
+import { backupsStream } from '../common/streams.js'
 
 const hourMs = 3_600_000
 /** A daily backup may be two hours late. The alert `RoomLedgerBackupOverdue` uses the same limit. */

@@ -1,7 +1,7 @@
 import { KeyedMutex } from '#async'
 import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun } from '#room'
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
-import { coverageStream, heartbeatStream } from '../streams.js'
+import { coverageStream, heartbeatStream } from '../common/streams.js'
 import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
 
 export type ReportedRun = InstanceRun & {

@@ -1,5 +1,5 @@
 import type { EventLog } from '#store'
-import { readLastRestoreMark } from '../history-marks.js'
+import { readLastRestoreMark } from '../common/history-marks.js'
 import type { CoverageLog } from './coverage-log.js'
 import type { RunTracker } from './run-tracker.js'
 

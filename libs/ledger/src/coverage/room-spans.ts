@@ -1,6 +1,6 @@
 // The periods in which a missed callback could change what the ledger says about one room.
 import { buildSegmentTimeline, findSegmentAt, type Life, type TimeSpan } from '#room'
-import type { RoomTimeline } from '../reading/timeline/room-timeline.js'
+import type { RoomTimeline } from '../rooms/timeline/room-timeline.js'
 
 /** Returns the period from the room's last fact up to and including `at`. */
 export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline, at: string): Promise<TimeSpan> => {

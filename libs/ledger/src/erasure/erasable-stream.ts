@@ -1,6 +1,6 @@
 import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import type { EventLog, EventReplacement, RecordedEvent } from '#store'
-import { accessLogStream } from '../streams.js'
+import { accessLogStream } from '../common/streams.js'
 import { findBlockers, type ErasureBlocker } from './active-rooms.js'
 import type { Eraser } from './eraser.js'
 import type { AccountScan } from './find-account.js'

@@ -5,7 +5,7 @@ import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#sto
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
-import { merkleTreeStreams } from '../streams.js'
+import { merkleTreeStreams } from '../common/streams.js'
 import { findSeatBlockers, listRemovedTexts, showsAnyText, type ErasureBlocker } from './active-rooms.js'
 import { openErasableStream } from './erasable-stream.js'
 import { createEraser, getDefaultMentionPolicy, type Mention } from './eraser.js'

@@ -12,7 +12,7 @@ import type {
   MentionPolicy,
   PendingErasure,
 } from '../rewrite/journal-entries.js'
-import { erasuresStream } from '../streams.js'
+import { erasuresStream } from '../common/streams.js'
 import type { ErasureBlocker } from './active-rooms.js'
 import { getDefaultMentionPolicy, type Mention } from './eraser.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'

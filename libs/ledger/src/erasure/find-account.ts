@@ -1,7 +1,7 @@
 import { yieldIfBusy } from '#async'
 import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { loadCursorCipher, type EventLog, type RecordedEvent } from '#store'
-import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../streams.js'
+import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../common/streams.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'

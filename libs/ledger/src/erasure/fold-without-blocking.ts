@@ -13,7 +13,7 @@ import {
   type RoomState,
 } from '#room'
 import type { RecordedEvent } from '#store'
-import { defaultFactsPerSegment, SegmentBuilder } from '../reading/timeline/segment-builder.js'
+import { defaultFactsPerSegment, SegmentBuilder } from '../rooms/timeline/segment-builder.js'
 
 /**
  * Returns the same `life` and `operations` as `foldRoom`, but works in short time slices, so that a long stream does not delay callbacks.

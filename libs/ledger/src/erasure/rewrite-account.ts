@@ -4,7 +4,7 @@ import { readFirstOwnEvent, type EventStore, type EventReplacement } from '#stor
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
 import type { PendingErasure } from '../rewrite/journal-entries.js'
 import { isOwnEvent } from '../stored-events/own-events.js'
-import { accessLogStream } from '../streams.js'
+import { accessLogStream } from '../common/streams.js'
 import { openErasableStream } from './erasable-stream.js'
 import { createEraser, type Eraser } from './eraser.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'

@@ -4,7 +4,7 @@ import type { EventLog, RecordedEvent } from '#store'
 import { isRoomIdValue } from '../stored-events/callback-body.js'
 import { readCallbackValues } from '../stored-events/stored-callback.js'
 import { readStoredEvents } from '../stored-events/stream-pages.js'
-import { isStoredCallbackStream, legalHoldsStream } from '../streams.js'
+import { isStoredCallbackStream, legalHoldsStream } from '../common/streams.js'
 import { readLegalHolds } from './hold-records.js'
 import { RoomHolds, selectByNamedAccounts, type ActiveHold } from './room-holds.js'
 

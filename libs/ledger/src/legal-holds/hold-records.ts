@@ -1,7 +1,7 @@
 import type { Requester } from '#room'
 import type { EventLog } from '#store'
 import { readOptionalStream } from '../stored-events/stream-pages.js'
-import { legalHoldsStream } from '../streams.js'
+import { legalHoldsStream } from '../common/streams.js'
 
 export const holdScopes = ['rooms', 'broadcasts'] as const
 export type HoldScope = (typeof holdScopes)[number]

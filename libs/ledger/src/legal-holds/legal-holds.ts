@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, raiseMinimumRelease, type DeduplicatingAppender, type EventStore } from '#store'
-import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../envelope.js'
-import { legalHoldsStream } from '../streams.js'
+import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../common/envelope.js'
+import { legalHoldsStream } from '../common/streams.js'
 import { readLegalHolds, toHoldSubject, type LegalHold, type LegalHoldSubject } from './hold-records.js'
 
 export interface LegalHoldServiceDeps {

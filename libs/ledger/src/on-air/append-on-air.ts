@@ -1,7 +1,7 @@
 import { getOnAirRetryKey, isRemovedByRetention, toOnAirStreamName } from '#room'
 import type { HiddenEventLookup } from '../callbacks/append-facts.js'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import { removeRecordedReports } from './hidden-duplicates.js'
 import { decideOnAirEvents, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'
 

@@ -9,8 +9,8 @@ import {
   type RoomEventMetadata,
 } from '#room'
 import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent, type VersionedState } from '#store'
-import { createSalt, deriveId, encodePosition, type EnvelopeContext } from '../envelope.js'
-import type { RoomLedger } from '../room-ledger.js'
+import { createSalt, deriveId, encodePosition, type EnvelopeContext } from '../common/envelope.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 
 /** The maximum number of seat events and presence reports to cache across all rooms. Each takes about 200 bytes. */
 const maxCachedItems = 300_000

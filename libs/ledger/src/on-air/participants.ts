@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Participant, RoomIndex } from '#index'
 import { getReportedOwners, type Fact } from '#room'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { OnAirStreamStore } from './on-air-streams.js'
 
 /**

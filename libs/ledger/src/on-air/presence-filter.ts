@@ -1,6 +1,6 @@
 import { PeriodicTask, withTimeout } from '#async'
 import type { InvalidPresenceCallback, PresenceCallback } from '#live-engine'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import { listSeatHolders, withAccounts, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'
 import { ParticipantTracker, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'

@@ -8,10 +8,10 @@ import {
   ledgerActor,
   type RoomState,
 } from '#room'
-import type { UnchangedRoomCache } from '../unchanged-checks.js'
-import { deriveId } from '../envelope.js'
+import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
+import { deriveId } from '../common/envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
-import { findVendorTimeIfAhead } from '../wrong-clock.js'
+import { findVendorTimeIfAhead } from '../common/wrong-clock.js'
 import type { PresenceFilter } from './presence-filter.js'
 import type { NewOnAirEvent, OnAirState, OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'

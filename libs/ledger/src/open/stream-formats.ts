@@ -7,7 +7,7 @@ import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/ve
 import { emptiedEventType, fieldChecks, findMetadataDefect, perRoomStreamPrefixes } from '#room'
 import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
 import { gapShape, heartbeatShape, runShape } from '../coverage/instance-file.js'
-import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
+import { restoreMarksStream, roomMovesStream } from '../common/history-marks.js'
 import {
   accessEventType,
   accessLogStream,
@@ -22,7 +22,7 @@ import {
   quarantinePrefix,
   sessionGrantStreamPrefix,
   signOutStreamPrefix,
-} from '../streams.js'
+} from '../common/streams.js'
 
 const { arrayOf, findInvalidField, isBoolean, isNumber, isObject, isString, isText, isTime, objectWith, optional } = fieldChecks
 

@@ -8,7 +8,7 @@ import {
   type Outcome,
   type VendorAnswer,
 } from '#room'
-import { deriveId } from '../envelope.js'
+import { deriveId } from '../common/envelope.js'
 import { fetchRoomObservation, type RoomReconciliationDeps } from '../reconciliation/reconcile-room.js'
 
 /** Makes the vendor REST call for a command. `permit` is the rate limit slot that was reserved for the call. */

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { createNonRoomEvent, appendPastForeignEvents, readFirstOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { OperationCommand, Operation, Requester } from '#room'
-import { deriveId } from '../envelope.js'
+import { deriveId } from '../common/envelope.js'
 
 /** Derives the operation ID for an `Idempotency-Key`. Keys are scoped to the credential. */
 export const deriveOperationId = (requestedBy: Requester, key: string): string =>

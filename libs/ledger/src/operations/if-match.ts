@@ -1,8 +1,8 @@
 import { toRoomStreamName } from '#room'
 import type { EventLog } from '#store'
-import { readLastRestoreMark } from '../history-marks.js'
-import type { RoomVersion } from '../reading/room-generations.js'
-import type { RoomLedger } from '../room-ledger.js'
+import { readLastRestoreMark } from '../common/history-marks.js'
+import type { RoomVersion } from '../rooms/room-generations.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 
 interface IfMatchDeps {
   readonly ledger: RoomLedger

@@ -1,5 +1,5 @@
 import { readFirstOwnEvent, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
-import { readLastRestoreMark } from '../history-marks.js'
+import { readLastRestoreMark } from '../common/history-marks.js'
 import { erasureJournalStream, listUnfinishedRewrites } from '../rewrite/erasure-journal.js'
 import { erasedRequestHash } from './idempotency.js'
 

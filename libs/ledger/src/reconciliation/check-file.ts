@@ -5,7 +5,7 @@ import { KeyedMutex, mapWithoutBlocking, PeriodicTask, yieldIfBusy } from '#asyn
 import { replaceFileAtomically } from '#audit'
 import type { RoomIndex } from '#index'
 import { fieldChecks } from '#room'
-import type { RoomChecks, UnchangedRoomCache } from '../unchanged-checks.js'
+import type { RoomChecks, UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 
 const { arrayOf, isString, isTime, objectWith, optional } = fieldChecks
 

@@ -10,9 +10,9 @@ import {
   type Observation,
   type RoomState,
 } from '#room'
-import { deriveId } from '../envelope.js'
-import type { RoomLedger } from '../room-ledger.js'
-import { findVendorTimeIfAhead, type VendorClock } from '../wrong-clock.js'
+import { deriveId } from '../common/envelope.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
+import { findVendorTimeIfAhead, type VendorClock } from '../common/wrong-clock.js'
 
 export interface RoomReconciliationDeps extends VendorClock {
   readonly live: LiveEngineClient

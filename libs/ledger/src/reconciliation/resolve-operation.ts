@@ -11,7 +11,7 @@ import {
   type RoomState,
   type VendorAnswer,
 } from '#room'
-import { deriveId } from '../envelope.js'
+import { deriveId } from '../common/envelope.js'
 import { fetchRoomObservation, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {

@@ -1,6 +1,6 @@
 import { perRoomStreamPrefixes } from '#room'
 import type { EventLog, EventStore, RecordedEvent } from '#store'
-import { markRestored } from '../history-marks.js'
+import { markRestored } from '../common/history-marks.js'
 import { pauseRetention } from '../retention/retention-pause.js'
 import { ErasureJournal, erasureJournalStream } from '../rewrite/erasure-journal.js'
 import { toPages } from '../stored-events/stream-pages.js'

@@ -5,7 +5,7 @@ import type { EventLog, RecordedEvent } from '#store'
 import { isBackedUpStream } from '../open/stream-formats.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
 import { listEventFields } from '../stored-events/event-fields.js'
-import { bookkeepingStreams, erasuresStream, expiredRoomStreamPrefix, merkleTreeStreams } from '../streams.js'
+import { bookkeepingStreams, erasuresStream, expiredRoomStreamPrefix, merkleTreeStreams } from '../common/streams.js'
 
 /** The positions of one event in both logs. They differ if either log was copied from EventStoreDB. */
 export interface SharedPosition {

@@ -1,7 +1,7 @@
 // Applies finished erasures to a backup by copying the erased form of each event, which needs no account name.
 import { getRoomIdOfStream, livesEmptiedEventType } from '#room'
 import type { EventLog, EventReplacement, EventStore, RecordedEvent } from '#store'
-import type { EnvelopeContext } from '../envelope.js'
+import type { EnvelopeContext } from '../common/envelope.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
 import { ErasureRecorder, getErasureId } from '../rewrite/erasure-recorder.js'
 import { readStoredEvents, toPages } from '../stored-events/stream-pages.js'

@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto'
 import { emptyRoot, restoresStream } from '#audit'
 import { ledgerStreamName, minimumReleaseStream, type EventLog, type EventToAppend, type RecordedEvent } from '#store'
-import { createSalt } from '../envelope.js'
+import { createSalt } from '../common/envelope.js'
 import { erasedRequestHash } from '../operations/idempotency.js'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
-import { coverageStream, erasuresStream, legalHoldsStream, retentionPausesStream, signOutStreamPrefix } from '../streams.js'
+import { coverageStream, erasuresStream, legalHoldsStream, retentionPausesStream, signOutStreamPrefix } from '../common/streams.js'
 
 /** Returns a value that identifies a decision in both ledgers, or undefined if the event is not a decision. */
 type Identify = (event: RecordedEvent) => unknown

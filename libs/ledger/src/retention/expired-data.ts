@@ -23,7 +23,7 @@ import {
 import { type EventLog, type RecordedEvent } from '#store'
 import { HoldCoverage } from '../legal-holds/hold-coverage.js'
 import type { ExpiredEvents, RoomExpiry } from '../rewrite/journal-entries.js'
-import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../streams.js'
+import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../common/streams.js'
 import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } from '../stored-events/stream-pages.js'
 
 const dayMs = 24 * 3_600_000

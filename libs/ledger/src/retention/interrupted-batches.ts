@@ -1,6 +1,6 @@
 import { type EventLog } from '#store'
 import type { PendingBatch } from '../rewrite/journal-entries.js'
-import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
+import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../common/streams.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
 
 export interface InterruptedBatch {

@@ -1,8 +1,8 @@
 // A pause lasts until an administrator ends it. Every function can throw StoreUnavailableError.
 import type { Requester } from '#room'
 import { createNonRoomEvent, readLastOwnEvent, type EventLog, type EventStore } from '#store'
-import { markRestored } from '../history-marks.js'
-import { retentionPausesStream } from '../streams.js'
+import { markRestored } from '../common/history-marks.js'
+import { retentionPausesStream } from '../common/streams.js'
 
 /** Why legal holds may have been lost. */
 export type HoldLossCause = 'restored' | 'events-lost'

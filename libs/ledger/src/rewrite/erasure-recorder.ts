@@ -13,8 +13,8 @@ import {
 import { onAirStreamPrefix, parseOnAirStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
 import { mapWithoutBlocking } from '#async'
 import { toMerkleLeaf } from '#audit'
-import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
-import { erasuresStream } from '../streams.js'
+import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../common/envelope.js'
+import { erasuresStream } from '../common/streams.js'
 import { isForeignStream, readLastVisibleEvent, readOptionalStream, toPages } from '../stored-events/stream-pages.js'
 
 /** The maximum number of redacted events that one `SubjectErased` event covers. */

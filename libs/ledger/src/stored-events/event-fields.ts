@@ -2,7 +2,7 @@
 import { unescape } from 'node:querystring'
 import { findEventRules, roomInfoRules, type FieldRule, type StringKind } from '#room'
 import type { Json, JsonObject, RecordedEvent } from '#store'
-import { accessEventType } from '../streams.js'
+import { accessEventType } from '../common/streams.js'
 
 /**
  * The kinds of a room's strings, and two more:

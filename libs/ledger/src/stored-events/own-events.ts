@@ -1,6 +1,6 @@
 import { isAuditedStream } from '#audit'
 import type { RecordedEvent } from '#store'
-import { bookkeepingStreams, merkleTreeStreams } from '../streams.js'
+import { bookkeepingStreams, merkleTreeStreams } from '../common/streams.js'
 
 /** The stream name prefixes that an erasure reads. The store applies this filter, so events in other streams are never transferred. */
 export const erasableStreamPrefixes: readonly string[] = [...merkleTreeStreams, ...bookkeepingStreams]

@@ -3,7 +3,7 @@ import type { PresenceCallback } from '#live-engine'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { decideOnAirEvents, OnAirStreamStore } from '../../src/on-air/on-air-streams.js'
-import { createRoomLedger } from '../../src/room-ledger.js'
+import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { withRawView } from '../../../../test/support/raw-view.js'
 
 const report: PresenceCallback = {

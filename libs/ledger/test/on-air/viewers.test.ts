@@ -4,7 +4,7 @@ import { CacheInvalidation, StoreUnavailableError, type EventStore } from '#stor
 import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
-import { createRoomLedger } from '../../src/room-ledger.js'
+import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { withRawView } from '../../../../test/support/raw-view.js'
 
 const report: PresenceCallback = {

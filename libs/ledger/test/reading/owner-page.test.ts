@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
 import { created, destroyed, ownerChanged } from '../../../room/test/fixtures.js'
-import { readOwnerPage, type OwnersPage } from '../../src/reading/owner-page.js'
+import { readOwnerPage, type OwnersPage } from '../../src/rooms/owner-page.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
 
 describe.each([1, 80])('a cursor of the owner trail, with %i facts per segment', (factsPerSegment) => {

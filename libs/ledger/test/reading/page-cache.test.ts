@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { SerializedJson } from '#formats'
 import { CacheInvalidation } from '#store'
-import { createPageCache } from '../../src/reading/page-cache.js'
+import { createPageCache } from '../../src/rooms/page-cache.js'
 
 describe('the page cache', () => {
   const setUp = (revision = 3) => {

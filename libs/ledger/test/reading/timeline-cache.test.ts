@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
 import { at, created, metadataSet, ownerChanged } from '../../../room/test/fixtures.js'
-import { readOwnerPage } from '../../src/reading/owner-page.js'
-import { readOwnerAt } from '../../src/reading/ownerships.js'
-import { readRoomAsOf } from '../../src/reading/room-as-of.js'
-import { readHistoryPage } from '../../src/reading/room-history.js'
-import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
+import { readOwnerPage } from '../../src/rooms/owner-page.js'
+import { readOwnerAt } from '../../src/rooms/ownerships.js'
+import { readRoomAsOf } from '../../src/rooms/room-as-of.js'
+import { readHistoryPage } from '../../src/rooms/room-history.js'
+import { getTimelineKnownAt, type RoomTimeline } from '../../src/rooms/timeline/room-timeline.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
 
 const scoreEvent = (revision: number, ms = revision * 10): RoomEvent =>

@@ -1,7 +1,7 @@
 import { foldRoom, type RoomEvent } from '#room'
 import { CacheInvalidation, type EventStore, type ReadStreamOptions } from '#store'
 import { createEmbeddedProjections, projectionDefinitions } from '#store/projections'
-import { TimelineCache } from '../../src/reading/timeline/timeline-cache.js'
+import { TimelineCache } from '../../src/rooms/timeline/timeline-cache.js'
 
 export const roomId = 'r'
 

@@ -1,6 +1,6 @@
 import { getRoomIdOfStream } from '#room'
 import type { RecordedEvent } from '#store'
-import { accessEventType } from '../../streams.js'
+import { accessEventType } from '../../common/streams.js'
 import { isAccountValue, isRoomIdValue, isTextValue } from '../../stored-events/callback-body.js'
 import { listEventFields } from '../../stored-events/event-fields.js'
 import { createWordFinder } from './find-word.js'

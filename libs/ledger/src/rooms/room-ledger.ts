@@ -17,13 +17,13 @@ import {
   type RoomState,
 } from '#room'
 import { UnchangedRoomCache } from './unchanged-checks.js'
-import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
-import { readFinishedOperation } from './reading/room-as-of.js'
-import { createGenerationReader } from './reading/room-generations.js'
-import type { RoomTimeline } from './reading/timeline/room-timeline.js'
-import { TimelineCache } from './reading/timeline/timeline-cache.js'
-import type { Refusal } from './refusal.js'
-import { readCallbackValues } from './stored-events/stored-callback.js'
+import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from '../common/envelope.js'
+import { readFinishedOperation } from './room-as-of.js'
+import { createGenerationReader } from './room-generations.js'
+import type { RoomTimeline } from './timeline/room-timeline.js'
+import { TimelineCache } from './timeline/timeline-cache.js'
+import type { Refusal } from '../common/refusal.js'
+import { readCallbackValues } from '../stored-events/stored-callback.js'
 
 /**
  * Limits the total number of events and operations in all cached rooms. It is enough for 15,000 active rooms. Processing a callback takes

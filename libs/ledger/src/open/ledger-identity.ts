@@ -1,5 +1,5 @@
 import { createNonRoomEvent, ledgerStreamName, appendPastForeignEvents, readFirstOwnEvent, type EventLog, type EventStore } from '#store'
-import { merkleTreeStreams } from './streams.js'
+import { merkleTreeStreams } from '../common/streams.js'
 
 interface LedgerIdentity {
   readonly sdkAppId: number

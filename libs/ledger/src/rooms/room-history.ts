@@ -11,8 +11,8 @@ import {
   type RoomEvent,
   type PointInTimeFilter,
 } from '#room'
-import { encodeRoomPosition } from '../envelope.js'
-import type { Refusal } from '../refusal.js'
+import { encodeRoomPosition } from '../common/envelope.js'
+import type { Refusal } from '../common/refusal.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import { getTimelineKnownAt, hasFactsAsOf, type RoomTimeline } from './timeline/room-timeline.js'
 

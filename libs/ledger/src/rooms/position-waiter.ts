@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RoomIndex } from '#index'
 import { readFirstOwnEvent, type EventStore } from '#store'
-import { decodePosition } from '../envelope.js'
-import type { Refusal } from '../refusal.js'
-import type { RoomLedger } from '../room-ledger.js'
-import { erasuresStream } from '../streams.js'
+import { decodePosition } from '../common/envelope.js'
+import type { Refusal } from '../common/refusal.js'
+import type { RoomLedger } from './room-ledger.js'
+import { erasuresStream } from '../common/streams.js'
 
 export interface ReadConsistencyBarrierDeps {
   readonly store: EventStore

@@ -1,7 +1,7 @@
 import { mapWithoutBlocking } from '#async'
 import { SerializedJson } from '#formats'
 import { StreamCache, type CacheInvalidation } from '#store'
-import { isRefusal, type Refusal } from '../refusal.js'
+import { isRefusal, type Refusal } from '../common/refusal.js'
 
 /** The maximum total size of all cached pages, in characters. */
 const maxCharacters = 8 * 1024 * 1024

@@ -1,8 +1,8 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { RoomIndex, Page, PageRequest } from '#index'
 import { getOwnerTrailAsOf, toAccountOwnership, wasOwnerAt, type Ownership, type PointInTimeFilter } from '#room'
-import type { Refusal } from '../refusal.js'
-import type { RoomLedger } from '../room-ledger.js'
+import type { Refusal } from '../common/refusal.js'
+import type { RoomLedger } from './room-ledger.js'
 import { readOwnerships, readOwnershipsAroundTime } from './ownerships.js'
 import { getTimelineKnownAt, type RoomTimeline } from './timeline/room-timeline.js'
 

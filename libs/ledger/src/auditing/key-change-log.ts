@@ -8,8 +8,8 @@ import {
   type JsonObject,
   type RecordedEvent,
 } from '#store'
-import { createApiClientEventMetadata, type EnvelopeContext } from './envelope.js'
-import { accessEventType, accessLogStream, apiKeyChangesStream } from './streams.js'
+import { createApiClientEventMetadata, type EnvelopeContext } from '../common/envelope.js'
+import { accessEventType, accessLogStream, apiKeyChangesStream } from '../common/streams.js'
 
 const maxAttempts = 20
 /** The service cannot know who edited the file. */

@@ -10,7 +10,7 @@ import {
   defaultLateCallbackMs,
 } from '#room'
 import { decodeListCursor, encodeListCursor, type EventStore } from '#store'
-import { isRefusal, type Refusal } from '../refusal.js'
+import { isRefusal, type Refusal } from '../../common/refusal.js'
 import { searchRoomAnomalies, type AnomalySources } from './search-room.js'
 
 /**

@@ -11,11 +11,11 @@ import {
   type JsonObject,
   type RecordedEvent,
 } from '#store'
-import { createApiClientEventMetadata, type EnvelopeContext } from './envelope.js'
+import { createApiClientEventMetadata, type EnvelopeContext } from '../common/envelope.js'
 import { KeyChangeLog } from './key-change-log.js'
-import type { Refusal } from './refusal.js'
-import { toParameterName } from './stored-events/event-fields.js'
-import { accessLogStream, accessEventType } from './streams.js'
+import type { Refusal } from '../common/refusal.js'
+import { toParameterName } from '../stored-events/event-fields.js'
+import { accessLogStream, accessEventType } from '../common/streams.js'
 
 /**
  * An API request that required an audit or admin scope.

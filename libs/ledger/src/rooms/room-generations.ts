@@ -1,6 +1,6 @@
 import { emptiedEventType, toRoomStreamName } from '#room'
 import { getSaltPrefix, readFirstOwnEvent, StreamCache, type EventLog, type RecordedEvent } from '#store'
-import { restoreMarksStream, roomMovesStream } from '../history-marks.js'
+import { restoreMarksStream, roomMovesStream } from '../common/history-marks.js'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
 
 /** Identifies a state of a room, as its `ETag` does. */

@@ -8,8 +8,8 @@ import {
   type OwnerTrailItem,
   type PointInTimeFilter,
 } from '#room'
-import { encodeRoomPosition } from '../envelope.js'
-import type { Refusal } from '../refusal.js'
+import { encodeRoomPosition } from '../common/envelope.js'
+import type { Refusal } from '../common/refusal.js'
 import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import type { RequestAttribution } from './timeline/operation-index.js'

@@ -1,8 +1,8 @@
 import { yieldIfBusy } from '#async'
 import type { Page, RoomIndex } from '#index'
 import { buildSegmentTimeline, findLateCallbackAnomalies, withReviews, type Anomaly } from '#room'
-import type { RoomTimeline } from '../reading/timeline/room-timeline.js'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomTimeline } from '../../rooms/timeline/room-timeline.js'
+import type { RoomLedger } from '../../rooms/room-ledger.js'
 
 /** How many anomalies to read from the room index before yielding to the event loop. */
 const anomaliesPerRead = 100

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { KeyedMutex } from '#async'
 import { type EventStore, type JsonObject } from '#store'
 import { reviewEventType, toRoomStreamName, type Anomaly, type AnomalyKind, type Requester, type Review, type ReviewData } from '#room'
-import { createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
-import type { Refusal } from '../refusal.js'
+import { createApiClientEventMetadata, type EnvelopeContext } from '../../common/envelope.js'
+import type { Refusal } from '../../common/refusal.js'
 import { searchRoomAnomalies, type AnomalySources } from './search-room.js'
 
 interface NewReview {
