@@ -1,4 +1,4 @@
-// The import rules. `npm test` enforces them, and plants violations to prove that the rules still match.
+// The import rules. `.ci/run` enforces them, and plants violations to prove that the rules still match.
 const lib = (name) => `^libs/${name}/src/`
 const entryPoint = '(.+/|)index\\.ts$'
 
@@ -13,13 +13,31 @@ const only = (name, allowed, exceptFor = '^$') => ({
   },
 })
 
-/** A directory of `libs/ledger` must not import the directories that build on it. */
-const below = (name, higher) => ({
-  name: `${name}-imports-no-higher-layer`,
-  severity: 'error',
-  from: { path: `${lib('ledger')}${name}/` },
-  to: { path: `${lib('ledger')}(${[...higher, 'callbacks', 'inbox', 'reconciliation'].join('|')})/` },
-})
+/** The directories of `libs/ledger`, from the top down. docs/explanation/architecture.md describes them. */
+const ledgerLayers = [
+  ['restore'],
+  ['open', 'checklist', 'erasure'],
+  ['coverage'],
+  ['inbox'],
+  ['callbacks'],
+  ['on-air', 'operations'],
+  ['admission', 'reconciliation', 'auditing'],
+  ['rooms', 'retention'],
+  ['rewrite'],
+  ['legal-holds'],
+  ['stored-events'],
+  ['common'],
+]
+const inLedger = (directories) => `${lib('ledger')}(${directories.join('|')})/`
+
+const ledgerRules = ledgerLayers.flatMap((layer, index) =>
+  layer.map((name) => ({
+    name: `${name}-imports-no-higher-layer`,
+    severity: 'error',
+    from: { path: inLedger([name]) },
+    to: { path: lib('ledger'), pathNot: inLedger([name, ...ledgerLayers.slice(index + 1).flat()]) },
+  })),
+)
 
 module.exports = {
   forbidden: [
@@ -52,11 +70,20 @@ module.exports = {
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats', 'outbound']),
     only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/(open|checklist)/'),
-    below('stored-events', ['legal-holds', 'rewrite', 'erasure', 'retention']),
-    below('legal-holds', ['rewrite', 'erasure', 'retention']),
-    below('rewrite', ['erasure', 'retention']),
-    below('erasure', ['retention']),
-    below('retention', ['erasure']),
+    ...ledgerRules,
+    {
+      name: 'ledger-directories-have-a-layer',
+      comment: 'Add a new directory to `ledgerLayers`.',
+      severity: 'error',
+      from: { path: `${lib('ledger')}[^/]+/`, pathNot: inLedger(ledgerLayers.flat()) },
+      to: {},
+    },
+    {
+      name: 'erasure-imports-no-other-writer',
+      severity: 'error',
+      from: { path: inLedger(['erasure']) },
+      to: { path: inLedger(['retention', 'callbacks', 'inbox', 'reconciliation']) },
+    },
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),
     {

@@ -60,6 +60,15 @@ it('the architecture page describes every library', async () => {
   expect(documentedLibraries.toSorted()).toEqual(libs.toSorted())
 })
 
+it.each([
+  ['The service', 'apps/service/src'],
+  ['The application layer', 'libs/ledger/src'],
+])('the section "%s" of the architecture page names every directory of %s', async (heading, path) => {
+  const section = (await readFile('docs/explanation/architecture.md', 'utf8')).split('\n## ').find((text) => text.startsWith(heading))!
+  const directories = (await readdir(path, { withFileTypes: true })).filter((entry) => entry.isDirectory()).map(({ name }) => name)
+  expect(directories.filter((name) => !section.includes(`\`${name}\``))).toEqual([])
+})
+
 it('the documentation mentions only API routes that exist', async () => {
   const { paths } = JSON.parse(await readFile('docs/openapi.json', 'utf8')) as { paths: Record<string, object> }
   const patterns = Object.keys(paths).map((path) => new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`))

@@ -17,6 +17,8 @@ const plantedViolations = [
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
   ['index-imports-only-room-store', 'libs/index/src/planted.ts', '#audit'],
   ['rewrite-imports-no-higher-layer', 'libs/ledger/src/rewrite/planted.ts', '../erasure/eraser.js'],
+  ['on-air-imports-no-higher-layer', 'libs/ledger/src/on-air/planted.ts', '../callbacks/append-facts.js'],
+  ['ledger-directories-have-a-layer', 'libs/ledger/src/unlisted/planted.ts', '../common/streams.js'],
   ['libs-do-not-import-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],
   ['sandbox-imports-only-the-wire-format', 'apps/sandbox/src/planted.ts', '#room'],
   ['common-imports-no-other-service-directory', 'apps/service/src/common/planted.ts', '../rooms/tokens.js'],

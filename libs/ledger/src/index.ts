@@ -15,7 +15,7 @@ export {
 export { createAnomalyListReader, type AnomalyListReader, type AnomalyListPage } from './auditing/anomalies/read-anomalies.js'
 export { createReviewRecorder, type ReviewRecorder } from './auditing/anomalies/reviews.js'
 export { initializeLedger, readLedgerIdentity } from './open/ledger-identity.js'
-export type { HiddenEventLookup } from './callbacks/append-facts.js'
+export type { HiddenEventLookup } from './admission/hidden-events.js'
 export { createImportTracker, type ImportTracker } from './callbacks/import-tracker.js'
 export { createCallbackImporter, type CallbackImporter, type ImportResult } from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
@@ -24,7 +24,7 @@ export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encod
 export type { Mention } from './erasure/eraser.js'
 export { mentionPolicies, type MentionCounts, type MentionPolicy } from './rewrite/journal-entries.js'
 export { getParameterKind } from './stored-events/event-fields.js'
-export { containsAccount } from './erasure/rules/replace-word.js'
+export { containsAccount } from './stored-events/replace-word.js'
 export { withRemainingSteps, type WithRemainingSteps } from './erasure/remaining-steps.js'
 export { ErasurePlanner } from './erasure/erasure-plan.js'
 export {

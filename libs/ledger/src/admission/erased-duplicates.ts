@@ -1,7 +1,7 @@
 import { importedCallbackSource, toRfc3339, toUnixMs } from '#live-engine'
 import { buildRoomTimeline, isFact, matchesErasedText, matchesErasedValue, noCallbackTime, summarizeFact, toRoomStreamName } from '#room'
 import { readFirstOwnEvent, type EventStore } from '#store'
-import { containsAccount } from '../erasure/rules/replace-word.js'
+import { containsAccount } from '../stored-events/replace-word.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import { readBodyValues, readRoomAndTime } from '../stored-events/callback-body.js'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'

@@ -10,8 +10,9 @@ import {
   toRoomStreamName,
   type RoomState,
 } from '#room'
+import type { HiddenEventLookup } from '../admission/hidden-events.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
-import type { CallbackReceipt } from './receipt.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 
 export interface FactAppenderDeps {
   readonly ledger: RoomLedger
@@ -20,14 +21,6 @@ export interface FactAppenderDeps {
   readonly store: EventStore
   /** Finds duplicates of events that EventStoreDB hides, as in a truncated stream. If omitted, only the visible events are checked. */
   readonly hiddenEvents?: HiddenEventLookup | undefined
-}
-
-/** Looks up events that are no longer readable in a room's stream, for example because the stream was deleted or truncated. */
-export interface HiddenEventLookup {
-  /** Returns true if the stream may have hidden events. This function is called for every callback, so it must be fast. */
-  readonly isRestricted: (stream: string) => boolean
-  /** Returns the subset of the given event IDs that have ever been recorded. */
-  readonly findRecorded: (eventIds: readonly string[]) => Promise<ReadonlySet<string>>
 }
 
 /**

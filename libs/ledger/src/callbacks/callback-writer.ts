@@ -11,7 +11,7 @@ import { appendFacts, type FactAppenderDeps } from './append-facts.js'
 import { createRawCallbackAppender } from './append-raw-callbacks.js'
 import { getEvidence, getStreamName, measureWrite, toCandidate, type CallbackWrite } from './callback-write.js'
 import { getRawCallbackStreamName, type PassthroughCallback } from './raw-callback.js'
-import type { CallbackReceipt } from './receipt.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 import { retryIfDenied } from './retry-if-denied.js'
 
 export interface CallbackWriterDeps extends FactAppenderDeps, OnAirAppenderDeps, AdmissionDeps, EnvelopeContext {

@@ -7,7 +7,7 @@ import { deriveId, createApiClientEventMetadata } from '../common/envelope.js'
 import type { Refusal } from '../common/refusal.js'
 import type { BeforeHookResponse } from '../stored-events/stored-callback.js'
 import { quarantinePrefix } from '../common/streams.js'
-import type { CallbackReceipt } from './receipt.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 
 export interface QuarantinedCallback {

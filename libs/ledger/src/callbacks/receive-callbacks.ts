@@ -5,7 +5,7 @@ import { OnAirStreamStore, type OnAirIndex } from '../on-air/on-air-streams.js'
 import type { ParticipantIndex } from '../on-air/participants.js'
 import { CallbackWriter, type CallbackWriterDeps } from './callback-writer.js'
 import { getCallbackStream, parseCallback, toCallbackWrite, type IncomingCallback } from './parse-callback.js'
-import type { CallbackReceipt } from './receipt.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 
 export interface CallbackReceiverDeps
   extends

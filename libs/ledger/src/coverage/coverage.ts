@@ -15,6 +15,7 @@ import {
 } from '#room'
 import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
+import type { SilentInstance } from '../common/silent-instance.js'
 import {
   findUndrainedInstances,
   listOtherInstances,
@@ -23,7 +24,6 @@ import {
   toSilentInstance,
   waitForReports,
   type GoneRefusal,
-  type SilentInstance,
   type SilentInstanceStatus,
 } from './other-instances.js'
 import { mergeEvidence, mergeOutageRecords, toOutageGaps, type ArrivalEvidence, type Outage } from './outage.js'

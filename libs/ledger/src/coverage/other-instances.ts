@@ -9,17 +9,9 @@ import {
   type InstanceRun,
 } from '#room'
 import { isSharedStore, type EventLog, type EventStore } from '#store'
+import type { SilentInstance } from '../common/silent-instance.js'
 import { CoverageLog, CoverageReader, type ReportedRun } from './coverage-log.js'
 import { readInstanceFile } from './instance-file.js'
-
-/** An instance whose inbox may hold callbacks that the ledger lacks. */
-export interface SilentInstance {
-  readonly id: string
-  /** The ID and the host name, for messages. */
-  readonly name: string
-  /** Everything that the instance received before this time is recorded. */
-  readonly since: string
-}
 
 const pollIntervalMs = 100
 

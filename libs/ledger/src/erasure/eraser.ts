@@ -14,7 +14,7 @@ import { clearForeignEvent, listStringsInForeignEvent } from './rules/foreign-ev
 import { isAccountOrItsBot, toBotAccount } from '../stored-events/named-accounts.js'
 import { removeRequesterName } from '../stored-events/requester-name.js'
 import { analyzeOwnership } from './rules/ownership.js'
-import { createWordReplacer } from './rules/replace-word.js'
+import { createWordReplacer } from '../stored-events/replace-word.js'
 import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
 import { readCallbackValues, removeBodies } from '../stored-events/stored-callback.js'
 import { toOutline } from '../stored-events/stream-pages.js'

@@ -1,7 +1,7 @@
 import { KeyedMutex } from '#async'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
-import type { SilentInstance } from '../coverage/other-instances.js'
+import type { SilentInstance } from '../common/silent-instance.js'
 import { createApiClientEventMetadata, deriveId, type EnvelopeContext } from '../common/envelope.js'
 import type { ErasureCounts, MentionCounts, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../common/streams.js'

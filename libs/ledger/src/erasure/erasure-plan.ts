@@ -21,7 +21,7 @@ import {
 } from './find-account.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
-import { createWordReplacer } from './rules/replace-word.js'
+import { createWordReplacer } from '../stored-events/replace-word.js'
 import { renameStream } from './rules/room-references.js'
 import { readLastVisibleEvent } from '../stored-events/stream-pages.js'
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { getRoomIdOfStream } from '#room'
 import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
-import type { SilentInstance } from '../coverage/other-instances.js'
+import type { SilentInstance } from '../common/silent-instance.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type {
   ErasureCounts,
@@ -22,7 +22,7 @@ import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import { planProgressRewrites, replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
 import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
-import { containsAccount } from './rules/replace-word.js'
+import { containsAccount } from '../stored-events/replace-word.js'
 
 export type { ErasureCounts, ErasureRequest, RecordedErasure }
 

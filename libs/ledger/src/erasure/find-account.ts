@@ -7,7 +7,7 @@ import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
 import { createErasureCandidateFilter, derivedIdPattern } from './rules/candidate-events.js'
 import { listEventFields } from '../stored-events/event-fields.js'
-import { createWordFinder } from './rules/find-word.js'
+import { createWordFinder } from '../stored-events/find-word.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { findRequesterName } from '../stored-events/requester-name.js'
 

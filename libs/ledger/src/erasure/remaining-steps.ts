@@ -1,4 +1,5 @@
-import { describeUndrainedInstance, type SilentInstance } from '../coverage/other-instances.js'
+import type { SilentInstance } from '../common/silent-instance.js'
+import { describeUndrainedInstance } from '../coverage/other-instances.js'
 import type { MentionCounts } from '../rewrite/journal-entries.js'
 
 interface UnerasedData {

@@ -1,6 +1,6 @@
 import { getOnAirRetryKey, isRemovedByRetention, toOnAirStreamName } from '#room'
-import type { HiddenEventLookup } from '../callbacks/append-facts.js'
-import type { CallbackReceipt } from '../callbacks/receipt.js'
+import type { HiddenEventLookup } from '../admission/hidden-events.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import { removeRecordedReports } from './hidden-duplicates.js'
 import { decideOnAirEvents, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'

@@ -1,5 +1,5 @@
 import type { PresenceCallback, SeatsCallback } from '#live-engine'
-import type { HiddenEventLookup } from '../callbacks/append-facts.js'
+import type { HiddenEventLookup } from '../admission/hidden-events.js'
 import { derivePresenceEventId, withAccounts } from './on-air-streams.js'
 
 type OnAirCallback = SeatsCallback | PresenceCallback

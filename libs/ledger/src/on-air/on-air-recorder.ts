@@ -1,6 +1,6 @@
 import { memberStateCallbackType, type ParsedCallback } from '#live-engine'
 import type { Fact } from '#room'
-import type { CallbackReceipt } from '../callbacks/receipt.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
 import { listSeatHolders, type ValidOnAirCallback } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 import { PresenceFilter, type PresenceFilterDeps } from './presence-filter.js'

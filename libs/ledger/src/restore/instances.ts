@@ -3,7 +3,8 @@ import { hasStoppedDrained, isInstanceSilent, selectLatestRuns, type InstanceRun
 import type { EventLog, EventStore } from '#store'
 import { CoverageLog, CoverageReader } from '../coverage/coverage-log.js'
 import { readInstanceFile } from '../coverage/instance-file.js'
-import { listOtherInstances, requestReportsUntil, toSilentInstance, type SilentInstance } from '../coverage/other-instances.js'
+import type { SilentInstance } from '../common/silent-instance.js'
+import { listOtherInstances, requestReportsUntil, toSilentInstance } from '../coverage/other-instances.js'
 import { readAtPosition } from './copy-erased-events.js'
 
 export const readLatestRuns = async (log: EventLog): Promise<readonly InstanceRun[]> => {

@@ -1,6 +1,6 @@
 // The stored format of the journal. A job that any release has left unfinished must still be readable.
 import type { EmptiedEventData, Requester } from '#room'
-import type { SilentInstance } from '../coverage/other-instances.js'
+import type { SilentInstance } from '../common/silent-instance.js'
 
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]

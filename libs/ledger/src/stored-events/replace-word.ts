@@ -1,5 +1,5 @@
 import { tryParseJson } from '#formats'
-import { jsonTokenPattern } from '../../stored-events/callback-body.js'
+import { jsonTokenPattern } from './callback-body.js'
 import { createWordFinder, type Span } from './find-word.js'
 
 /** The number of characters that an excerpt shows on each side of a match. */
