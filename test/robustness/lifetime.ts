@@ -2,6 +2,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import fc from 'fast-check'
 import { checkDuringFault, checkEnd, checkSettled } from './checks.js'
+import { countDecisions, type DecisionCounts } from './decision-counts.js'
 import { ensure, type Violation } from './model/invariants.js'
 import type { Model } from './model/model.js'
 import { untilFinished } from './reading.js'
@@ -38,6 +39,7 @@ export interface LifetimeView {
   readonly apiKey: string
   /** The accounts that must appear nowhere once the ledger is settled. */
   readonly erasedAccounts: readonly string[]
+  readonly acceptedDecisions: DecisionCounts
   /** There is no fault, request in flight, backlog, or running erasure. Retention and reconciliation may still write. */
   readonly isSettled: boolean
 }
@@ -70,6 +72,7 @@ const notify = (system: System, callback: LifetimeOptions['afterStep'], isSettle
       url: system.instances.find(({ isHealthy }) => isHealthy)?.url,
       apiKey: system.apiKey,
       erasedAccounts: system.model.finalErasures.map(({ account }) => account),
+      acceptedDecisions: countDecisions(system.model),
       isSettled,
     }),
   )

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest'
+import { afterAll, assert, describe, expect, it } from 'vitest'
+import { listShortfalls } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
 import { endWhileDown } from './steps/remembered-checks.js'
@@ -9,6 +10,8 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
  */
 const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-3,16' }
+/** About half of what the fixed seeds achieve, because a seed does not fix how overlapping steps interleave. */
+const requiredDecisions = { sqlite: { erasures: 1, holds: 1, releases: 1 }, eventstoredb: { erasures: 1, holds: 1 } }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
@@ -16,8 +19,18 @@ const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
 
 describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
-  it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
-    await expect(runLifetime({ seed, engine, maxShrinks })).resolves.toBeUndefined()
+  const seeds = chooseSeeds(fixedSeeds[engine])
+  const decisionsBySeed = new Map()
+  afterAll(() => {
+    if (!ROBUSTNESS_SEEDS && decisionsBySeed.size === seeds.length) {
+      assert.deepEqual(listShortfalls([...decisionsBySeed.values()], requiredDecisions[engine]), [])
+    }
+  })
+
+  it.each(seeds)('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
+    const atEnd = ({ acceptedDecisions }) => decisionsBySeed.set(seed, acceptedDecisions)
+
+    await expect(runLifetime({ seed, engine, maxShrinks, atEnd })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
