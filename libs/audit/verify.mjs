@@ -880,10 +880,15 @@ var onAirEventRules = {
 		cause: stringOrNull("other")
 	}
 };
-new Map(Object.entries({
+var rulesByType = new Map(Object.entries({
 	...roomEventRules,
 	...onAirEventRules
 }));
+/** Returns the rules for an event's `data`, or undefined if events of this type do not belong to a room. */
+var findEventRules = (type) => rulesByType.get(type);
+var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
+/** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
+var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
 // libs/room/src/lost-lives.ts
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 var sameEndToleranceMs = 6e4;
@@ -970,6 +975,7 @@ var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
 var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId);
 /** Returns the later of two timestamps, which must have the same format. */
 var maxTimestamp = (a, b) => a > b ? a : b;
+var addMilliseconds = (time, ms) => new Date(Date.parse(time) + ms).toISOString();
 /** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
 var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
 /** The lifecycle state of a room before its first event. */
@@ -995,12 +1001,14 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 	};
 };
 /**
-* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
 * special handling:
 *
 * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
 * - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
 *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
+* - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
+*   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
 *   room.
 *
@@ -1014,7 +1022,7 @@ var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
 };
 /** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
 function* iterateRoomTimeline(facts, initial = initialLifecycle) {
-	const sorted = facts.toSorted((a, b) => compareFacts(a.summary, b.summary));
+	const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
 	const deferredCreates = [];
 	let lifecycle = initial;
 	let { owner } = initial;
@@ -1049,6 +1057,7 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 		const placed = place(next, occurredAt, index === lostLifeStart);
 		yield placed;
 		if (type !== "RoomDestroyed") continue;
+		if (replacedDestroys.has(next)) yield place(replacedDestroys.get(next), occurredAt);
 		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
 		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
 	}
@@ -1060,6 +1069,31 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
 /** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
 var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
+/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
+var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
+/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
+var setAsideReplacedDestroys = (entries) => {
+	const sorted = [];
+	const replacedDestroys = /* @__PURE__ */ new Map();
+	for (const [index, entry] of entries.entries()) {
+		const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
+		if (callback) replacedDestroys.set(callback, entry);
+		else sorted.push(entry);
+	}
+	return {
+		sorted,
+		replacedDestroys
+	};
+};
+/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
+var findDestroyCallbackAfter = (sorted, index) => {
+	const limit = addMilliseconds(sorted[index].summary.occurredAt, 1e3);
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return isDestroyEventFromReconciliation(summary) ? void 0 : sorted[next];
+		if (summary.exists === true || summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return;
+	}
+};
 /**
 * Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
 * callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
@@ -3198,12 +3232,13 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
 	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
 	return account === void 0 || listNamedAccounts({
+		type,
 		data,
 		metadata
 	}).includes(account);
 };
 /** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
-var listNamedAccounts = ({ data, metadata }) => {
+var listNamedAccounts = ({ type, data, metadata }) => {
 	const parameters = getField(data, "parameters");
 	const admins = getField(data, "admins");
 	return [
@@ -3214,7 +3249,11 @@ var listNamedAccounts = ({ data, metadata }) => {
 		getField(parameters, "owner"),
 		getField(parameters, "newOwner"),
 		getField(getField(metadata, "actor"), "id"),
-		...Array.isArray(admins) ? admins : []
+		...Array.isArray(admins) ? admins : [],
+		...listAccountsOfFact({
+			type,
+			data
+		})
 	].filter((account) => typeof account === "string");
 };
 /** Reads a field of a value that another program may have written, and that therefore may not be an object. */

@@ -2511,8 +2511,6 @@ export interface components {
       roomId: string
       /** @description The last known name of the room in that broadcast. */
       roomName: string | null
-      /** Format: date-time */
-      since: string | null
       /**
        * Format: date-time
        * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
@@ -2552,6 +2550,8 @@ export interface components {
       imported?: boolean
       sinceWithin?: components['schemas']['Within']
       requestedBy?: components['schemas']['Requester']
+      /** Format: date-time */
+      since: string | null
       /** @description The previous owner in the trail, if no callback reported the change. Others may have owned the room in between. */
       lastKnownOwner?: string
       reason?: string
@@ -3423,10 +3423,10 @@ export interface components {
       rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
-      progress?: components['schemas']['ErasureProgress']
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
+      progress?: components['schemas']['ErasureProgress']
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
@@ -3443,10 +3443,10 @@ export interface components {
       rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
-      progress?: components['schemas']['ErasureProgress']
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
+      progress?: components['schemas']['ErasureProgress']
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
@@ -4311,8 +4311,6 @@ export interface components {
     }
     /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
     OwnersItem: {
-      /** Format: date-time */
-      since: string | null
       /**
        * Format: date-time
        * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
@@ -4352,6 +4350,8 @@ export interface components {
       imported?: boolean
       sinceWithin?: components['schemas']['Within']
       requestedBy?: components['schemas']['Requester']
+      /** Format: date-time */
+      since: string | null
       reason?: string
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
@@ -5909,7 +5909,6 @@ export interface operations {
            *       "gaps": [],
            *       "items": [
            *         {
-           *           "since": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
@@ -5922,6 +5921,7 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
            *           "late": false,
@@ -7915,7 +7915,6 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "roomId": "live-42",
            *           "roomName": "Evening show",
-           *           "since": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
@@ -7928,6 +7927,7 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
            *           "late": false,
@@ -8016,7 +8016,6 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "roomId": "live-42",
            *           "roomName": "Evening show",
-           *           "since": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
@@ -8029,6 +8028,7 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
            *           "late": false,
