@@ -74,7 +74,7 @@ describe('the name of a person who signed in with OIDC', () => {
       async () => (await world.api('get', `/v1/erasures/${erasure.erasureId}`)).body,
       ({ status }) => status === 'done',
     )
-    expect(await findFilesContaining(world.directory, name)).toEqual([])
+    expect(findFilesContaining(world.directory, name)).toEqual([])
   })
 
   it('stays if a similar name is erased, and under a legal hold on the ID', async () => {
