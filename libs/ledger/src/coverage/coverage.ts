@@ -75,9 +75,10 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
 
 /** Reports this instance's runs to the store, and says when the ledger as a whole may have missed callbacks. */
 export class Coverage {
+  /** True if several instances can use the store. */
+  readonly isShared: boolean
   private readonly log: CoverageLog
   private readonly restoreDetector: RestoreDetector
-  private readonly isShared: boolean
   private readonly mutex = new KeyedMutex()
   private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
   /** Other instances are judged as of this time, so that an outage of the store does not make them look silent. */

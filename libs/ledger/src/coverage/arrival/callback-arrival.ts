@@ -37,6 +37,8 @@ export interface ArrivalVerdict {
 const checkIntervalMs = 1_000
 /** Release 0.4.0 sees an open outage only up to its latest record. A new one is due when the outage has grown by this share. */
 const recordAgainRatio = 0.05
+/** On a shared store, judging refusals makes every instance write a report, and a wrong clock causes a refusal each second. */
+const refusalIntervalMs = 10_000
 const allTime = { from: -Infinity, to: Infinity }
 
 /**
@@ -49,6 +51,7 @@ export class CallbackArrival {
   private readonly tasks: readonly PeriodicTask[]
   private readonly mutex = new KeyedMutex()
   private isRunning = false
+  private reportsCollectedAt = -Infinity
 
   constructor(private readonly deps: CallbackArrivalDeps) {
     const notes = deps.tracker.arrival
@@ -112,9 +115,11 @@ export class CallbackArrival {
     }
 
     const { refusals } = tracker.arrival.state
-    if (refusals.length > 0 || (await this.findNewOutages()).length > 0) {
+    const isThrottled = coverage.isShared && Math.abs(now() - this.reportsCollectedAt) < refusalIntervalMs
+    if ((refusals.length > 0 && !isThrottled) || (await this.findNewOutages()).length > 0) {
       // Another instance may have received callbacks since its last report.
       await coverage.collectReports()
+      this.reportsCollectedAt = now()
       this.judgeRefusals(refusals)
       for (const finding of await this.findNewOutages()) {
         this.beginOutage(finding)
