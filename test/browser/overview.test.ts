@@ -32,7 +32,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
           '/audit/anomalies?roomId=stage',
         ],
         [region(page, 'Failed operations').getByRole('link', { name: 'Change owner' }), '/operations?operationId='],
-        [page.getByRole('link', { name: /^Callbacks Missing Last received/ }), '/callbacks'],
+        [page.getByRole('link', { name: /^Callbacks Arriving Last received.*1 callback missing/ }), '/callbacks'],
       ] as const
       for (const [link, path] of links) {
         expect(await link.getAttribute('href')).toContain(path)
