@@ -143,7 +143,9 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
 
 const awaitAccessLog: onSendHookHandler = (request: AuthenticatedRequest, { statusCode }, payload, done) => {
   if (request.recordResponse) {
-    request.recordResponse(statusCode).then(() => done(null, payload), done)
+    const send = (): void => done(null, payload)
+    // A server error reveals no data, and Fastify would replace it with an error that is not a problem response.
+    request.recordResponse(statusCode).then(send, statusCode >= 500 ? send : done)
   } else {
     done(null, payload)
   }
