@@ -14,7 +14,7 @@ const publicRoutes: readonly RegExp[] = [
   /^\/schemas(\/:type\/:version)?$/, // event schemas, which contain no room data
   /^\/verify\.(mjs|html)$/, // the export verifiers, which are also in the repository
   /^\/(assets\/\*)?$/, // the console's static files, which are needed to sign in
-  /^\/(overview|rooms|broadcasts|operations|callbacks|webhooks|feed|audit|health|accounts|keys|events)(\/\*|\/production)?$/, // the console's pages
+  /^\/(overview|rooms|broadcasts|operations|callbacks|webhooks|feed|audit|health|accounts|keys|events|coverage)(\/\*|\/production)?$/, // the console's pages
   /^\/session(\/oidc(\/callback)?)?$/, // where a browser signs in
 ]
 /** The callback routes have their own authentication and accept no API key. */
