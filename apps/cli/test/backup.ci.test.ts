@@ -219,7 +219,8 @@ describe('the CLI, when backing up or restoring a ledger', () => {
 
   const alterBackup = (): void => {
     const file = pathTo('backup', 'room-ledger.db')
-    writeFileSync(file, readFileSync(file, 'latin1').replace('"owner-0"', '"mallory"'), 'latin1')
+    // Unused space in a page can hold another copy of a row.
+    writeFileSync(file, readFileSync(file, 'latin1').replaceAll('"owner-0"', '"mallory"'), 'latin1')
   }
   it.each<[string, RegExp, readonly string[], object, () => unknown]>([
     ['an altered backup', /is corrupt/, ['backup'], {}, alterBackup],

@@ -128,11 +128,14 @@ describe('the CLI, when exporting or verifying a ledger', () => {
 
   it('exits with code 1 for an altered or truncated file, and names the altered line', async () => {
     const lines = readFileSync(pathTo('all.ndjson'), 'utf8').split('\n')
-    writeFileSync(pathTo('altered.ndjson'), lines.with(3, lines[3]!.replace('anna', 'mall')).join('\n'))
+    const index = lines.findIndex((line) => line.includes('anna'))
+    writeFileSync(pathTo('altered.ndjson'), lines.with(index, lines[index]!.replace('anna', 'mall')).join('\n'))
     const { code, stdout } = await run(['verify', pathTo('altered.ndjson'), '--key', pathTo('key.vkey')])
     expect([code, stdout]).toEqual([
       1,
-      expect.stringMatching(/^NOT VERIFIED: 1 problem[^]*\n- Line 4 \(event [\da-f-]{36}\) was altered: its content/),
+      expect.stringMatching(
+        new RegExp(String.raw`^NOT VERIFIED: 1 problem[^]*\n- Line ${index + 1} \(event [\da-f-]{36}\) was altered: its content`),
+      ),
     ])
     writeFileSync(pathTo('cut.ndjson'), `${lines.slice(0, 4).join('\n')}\n`)
     expect(await run(['verify', pathTo('cut.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject({

@@ -44,7 +44,10 @@ const start = async () => {
     addManyStreams: async () => {
       const store = await connect()
       const createEvent = () => createNonRoomEvent('SessionEnded', {}, new Date().toISOString())
-      await Promise.all(Array.from({ length: 1_500 }, () => store.append(`signOut-${randomUUID()}`, [createEvent()], 'noStream')))
+      // All appends at once would exceed their deadline on a busy machine.
+      for (let batch = 0; batch < 60; batch += 1) {
+        await Promise.all(Array.from({ length: 25 }, () => store.append(`signOut-${randomUUID()}`, [createEvent()], 'noStream')))
+      }
     },
     /** Returns the command's process once it has written the first event. */
     beginRestore: async (prefix: string) => {
