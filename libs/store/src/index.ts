@@ -47,3 +47,4 @@ export {
   type CursorCipher,
 } from './cursor-codec.js'
 export { markErrorAsSensitive } from './personal-data.js'
+export { missingProjectionReason } from './missing-projection.js'

@@ -1,7 +1,8 @@
+import { missingProjectionReason } from '#store'
 import { Inject, Injectable } from '@nestjs/common'
 import { Backoff, backoffDelay, PeriodicTask, withTimeout } from '#async'
 import { LOGGER, type Logger } from '#platform'
-import { isProjectionSetupError, missingProjectionReason, type Projections, type ProjectionStatus } from '#store/projections'
+import { isProjectionSetupError, type Projections, type ProjectionStatus } from '#store/projections'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const checkIntervalMs = 1_000

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { readVisibleEventAt, StreamAccessDeniedError, UnreadableLedgerError, type EventLog } from '#store'
-import { merkleTreeStreams } from '#ledger'
 import type { EventStoreSettings, SettingProblem, Settings } from '#platform/settings'
+import { merkleTreeStreams } from '../common/streams.js'
 import { readLastSeenEvent, type EventReference } from './last-seen-event.js'
 import { describeLastUsedPrefix, getPrefixFilePath, readLastUsedPrefix } from './last-used-prefix.js'
 import { openStore } from './open-store.js'

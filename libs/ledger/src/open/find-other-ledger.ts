@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { getStagedRestorePath, isSqliteEventStore } from '#store/sqlite'
-import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
+import { readLedgerIdentity } from './ledger-identity.js'
 import { describeLastUsedPrefix, readLastUsedPrefix } from './last-used-prefix.js'
 import { openLedgerFile } from './open-store.js'
 

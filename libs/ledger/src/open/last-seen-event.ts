@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { pathToFileURL } from 'node:url'
 import { readVisibleEventAt, type RecordedEvent } from '#store'
-import { pauseRetention } from '#ledger'
+import { pauseRetention } from '../retention/retention-pause.js'
 import type { OpenedStore } from './open-store.js'
 import { wasRestoredSinceLastRun } from './restore-progress.js'
 

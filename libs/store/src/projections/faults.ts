@@ -8,9 +8,6 @@ import type { ProjectionStatus } from './projections.js'
 export const findFaultedOutputStream = ({ status, stateReason }: Pick<ProjectionStatus, 'status' | 'stateReason'>): string | undefined =>
   status === 'Faulted' ? /(?:[a-z\d]+\.)?(?:roomHistory|ownerTrail)-[^\s']+/.exec(stateReason ?? '')?.[0] : undefined
 
-/** The `stateReason` of a projection that the server does not have. */
-export const missingProjectionReason = 'the projection is not deployed'
-
 /**
  * Returns true if a deployment cannot succeed until an operator changes the server's settings or the user's permissions. It recognizes a
  * `ProjectionRequestRejectedError` by its reason, because importing the class would load the EventStoreDB driver.

@@ -1,6 +1,7 @@
+import { missingProjectionReason } from '#store'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ProjectionDetails } from '@eventstore/db-client'
-import { missingProjectionReason, type ProjectionStatus } from '#store/projections'
+import type { ProjectionStatus } from '#store/projections'
 import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
