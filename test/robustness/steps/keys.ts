@@ -27,8 +27,9 @@ export const checkKeyChanges = async (system: System, instance: Instance): Promi
       scopesById.set(filter.name, filter.scopes)
     }
   }
+  // The service checks the file once a second, so the last change may still be on its way.
   ensureEqual(
-    'viewsAgree',
+    'finishes',
     [...scopesById],
     readKeys(system).map(({ id, scopes }) => [id, scopes.join()]),
     'The keys in the access log',
