@@ -179,7 +179,7 @@ describe('the service, on a data directory from a pre-release version', () => {
     const { body } = await sendGet('/v1/audit/checkpoints')
     const size = body.items.at(-1).size
     await sendGet('/v1/audit/checkpoints/latest').expect(200)
-    await sendGet(`/v1/audit/proofs/consistency?from=${body.items[0].size}&to=${size}`).expect(200)
+    await sendGet(`/v1/audit/proofs/consistency?from=${size}&to=${body.items[0].size}`).expect(200)
   })
 
   it('returns the same responses after a migration to EventStoreDB', async () => {
