@@ -9,9 +9,9 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
  * On SQLite, seed 346 expires a room's most recently recorded facts, so that its revision repeats.
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
  */
-const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-3,16' }
-/** About half of what the fixed seeds achieve, because a seed does not fix how overlapping steps interleave. */
-const requiredDecisions = { sqlite: { erasures: 1, holds: 1, releases: 1 }, eventstoredb: { erasures: 1, holds: 1 } }
+const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-4,16' }
+/** At most half of what the fixed seeds achieve, because a seed does not fix how overlapping steps interleave. */
+const requiredDecisions = { sqlite: { erasures: 18, holds: 13, releases: 2 }, eventstoredb: { erasures: 1, holds: 1 } }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
