@@ -86,7 +86,7 @@ it('records a callback that arrives during shutdown, while an API request is sti
   onTestFinished(vendor.close)
   const world = await startWorld({ LIVE_BASE_URL: new URL(vendor.url).origin })
   const command = Promise.resolve(world.api('delete', '/v1/rooms/slow'))
-  await expect.poll(() => vendor.deliveries).toHaveLength(1)
+  await expect.poll(() => vendor.deliveries.filter(({ url }) => url.includes('/destroy_room'))).toHaveLength(1)
 
   const restart = world.restart()
   await expect.poll(async () => (await fetch(`${world.url}/v1/rooms`)).status).toBe(503)
