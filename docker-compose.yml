@@ -8,7 +8,7 @@
 #
 # ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
 # docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.
-# For a production setup on SQLite, see docker-compose.production.yml.
+# For a production setup, see docker-compose.production.yml.
 name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]
 

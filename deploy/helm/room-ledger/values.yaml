@@ -39,7 +39,7 @@ secret:
 
 # Each pod has its own volume. With EventStoreDB, it holds the read models and the inbox. Let the inbox drain before you remove a pod.
 persistence:
-  # An event takes about 2 KB with SQLite, and about 0.8 KB with EventStoreDB. To change the size later, follow the guide.
+  # docs/reference/performance.md has the size of a year of data. To change the size later, follow the guide.
   size: 20Gi
   # Use block storage, because SQLite's locks do not work on network file systems. Default: the cluster's default class.
   storageClass: ''
