@@ -224,7 +224,7 @@ services:
     stop_grace_period: 15s
     depends_on: { service-a: { condition: service_healthy }, service-b: { condition: service_healthy } }
     ports: ['127.0.0.1:${CLUSTER_PORT:-8080}:8080']
-    # With several threads, Caddy can cancel a held callback. See deploy/systemd/caddy.conf.
+    # With several threads, Caddy can cancel a queued callback. See deploy/systemd/caddy.conf.
     environment: { GOMAXPROCS: '1' }
     configs: [{ source: proxy, target: /etc/caddy/Caddyfile }]
     healthcheck:
