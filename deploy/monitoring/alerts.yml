@@ -43,19 +43,19 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Callbacks are waiting in the inbox of {{ $labels.instance }}. Check its store, and keep its volume'
-          runbook: docs/how-to/find-a-missing-callback.md
+          runbook: docs/how-to/ride-out-an-outage.md
       - alert: RoomLedgerInboxNearlyFull
         expr: room_ledger_inbox_bytes / (room_ledger_inbox_limit_bytes > 0) > 0.8
         labels: { severity: critical }
         annotations:
           summary: 'The inbox of {{ $labels.instance }} is over 80% full. Bring its store back, or raise LIVE_CALLBACK_INBOX_MB'
-          runbook: docs/how-to/find-a-missing-callback.md
+          runbook: docs/how-to/ride-out-an-outage.md
       - alert: RoomLedgerInboxDamaged
         expr: room_ledger_inbox_damaged_files > 0
         labels: { severity: critical }
         annotations:
           summary: 'An inbox file of {{ $labels.instance }} is damaged and may hold unrecorded callbacks. Run room-ledger doctor'
-          runbook: docs/how-to/find-a-missing-callback.md
+          runbook: docs/how-to/ride-out-an-outage.md
       - alert: RoomLedgerRetentionPaused
         expr: room_ledger_retention_paused > 0
         for: 1h
@@ -167,8 +167,8 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Projection {{ $labels.projection }} is not running, so histories and owner trails are out of date'
-          runbook: docs/reference/command-line.md
+          summary: 'Projection {{ $labels.projection }} is not running, so direct subscribers get no new entries. The API is not affected'
+          runbook: docs/reference/eventstoredb-streams.md
       - alert: RoomLedgerProjectionBehind
         expr: min_over_time(room_ledger_projection_lag[15m]) > 100
         for: 15m

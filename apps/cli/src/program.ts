@@ -134,10 +134,12 @@ export const createProgram = (): Command => {
 
   program
     .command('restore')
-    .description('Restore a backup while the service is stopped. No ledger is overwritten. See docs/how-to/back-up-and-restore.md')
+    .description(
+      'Restore a backup while the service is stopped or runs with --inbox-only. No ledger is overwritten. See docs/how-to/back-up-and-restore.md',
+    )
     .argument('<directory>', 'a directory that "backup" wrote')
     .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')
-    .option('--move-to <directory>', 'a new directory for the existing data (default: next to DATA_DIR)')
+    .option('--move-to <directory>', 'on SQLite, a new directory for the existing data (default: next to DATA_DIR)')
     .option('--to <url>', 'on EventStoreDB, an empty server to restore to (default: EVENT_STORE_URL)')
     .option('--to-prefix <prefix>', 'on EventStoreDB, an empty prefix to restore to (default: EVENT_STORE_PREFIX)')
     .option('--dry-run', 'only verify the backup. The service can keep running')
@@ -152,7 +154,7 @@ export const createProgram = (): Command => {
 
   const keys = program.command('keys').description('Manage the API keys in API_KEYS_FILE. See docs/reference/command-line.md#keys')
   const addKeysCommand = (usage: string, description: string): Command =>
-    keys.command(usage).description(description).option('--file <file>', 'the API keys file (default: API_KEYS_FILE)')
+    keys.command(usage).description(description).option('--file <file>', "the API keys file (default: API_KEYS_FILE, or the demo's file)")
   addKeysCommand('add <id>', 'Create an API key and print its secret, which cannot be shown again')
     .requiredOption('--scopes <scopes>', 'the scopes of the key, separated by commas, such as rooms:read,events:read')
     .option('--may-act-for', 'let the key name the person it acts for in the On-Behalf-Of header')
