@@ -1,3 +1,5 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { startRestorableServer } from '../../support/restorable-server.js'
@@ -60,4 +62,19 @@ it('pauses retention after the loss of a hold that no checkpoint has covered yet
   await restore()
 
   await expect.poll(() => readServerEvents(server.url, 'retentionPauses'), { interval: 500 }).not.toEqual([])
+})
+
+it('pauses retention after a restore even if the derived files were deleted, and only then', async () => {
+  const { server, world } = await startWorld()
+  const deleteDerivedFiles = () => rm(join(world.directory, 'derived'), { recursive: true })
+  await recordBroadcast(world, 'annabelle')
+  const restore = await server.backUp()
+  await world.api('post', '/v1/legal-holds').send({ roomId: 'live_annabelle', reason: 'Dispute' }).expect(201)
+  await world.restart({}, deleteDerivedFiles)
+  expect(await readServerEvents(server.url, 'retentionPauses')).toEqual([])
+
+  await world.restart({ RETENTION_DAYS: '30' }, () => deleteDerivedFiles().then(restore))
+
+  expect((await world.api('get', '/v1/status')).body.retention).toMatchObject({ pauseCause: 'events-lost', rooms: 0 })
+  await world.api('get', '/v1/rooms/live_annabelle').expect(200)
 })

@@ -3,8 +3,16 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../support/call-program.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { startRestorableWorld } from '../../support/restore-steps.js'
 import { buildTestSettings } from '../../support/test-settings.js'
 import { createWorld, eventually } from '../../support/world.js'
+
+const replaceLedgerFile = async (directory: string, snapshot: string) => {
+  for (const name of (await readdir(directory)).filter((each) => each.startsWith('room-ledger.db'))) {
+    await rm(join(directory, name))
+  }
+  await copyFile(snapshot, join(directory, 'room-ledger.db'))
+}
 
 it('pauses retention when the store has lost events, until an administrator resumes it', async () => {
   const world = await createWorld()
@@ -22,12 +30,7 @@ it('pauses retention when the store has lost events, until an administrator resu
   await mkdir(sink.AUDIT_CHECKPOINT_SINK)
   await world.restart(sink, () => copyFile(file, snapshot))
   await post('/v1/legal-holds', { roomId: 'held' }).expect(201)
-  await world.restart(settings, async () => {
-    for (const name of (await readdir(directory)).filter((each) => each.startsWith('room-ledger.db'))) {
-      await rm(join(directory, name))
-    }
-    await copyFile(snapshot, file)
-  })
+  await world.restart(settings, () => replaceLedgerFile(directory, snapshot))
 
   await post('/v1/audit/restores').expect(201)
   await world.restart(settings)
@@ -40,4 +43,21 @@ it('pauses retention when the store has lost events, until an administrator resu
   await post('/v1/retention/resume').expect(200, {})
   await eventually(async () => (await readStatus()).rooms === 1)
   await world.api('get', '/v1/rooms/held').expect(200)
+})
+
+it('pauses retention once, without a sink, if the ledger file is older than its data directory', async () => {
+  const { world, backups, get, hold, recordOldBroadcast, waitForExpiry } = await startRestorableWorld()
+  const snapshot = join(backups, 'snapshot')
+  await recordOldBroadcast('held', 'ann')
+  await world.restart({}, () => copyFile(join(world.directory, 'room-ledger.db'), snapshot))
+  await hold({ roomId: 'held' })
+
+  await world.restart({ RETENTION_DAYS: '30' }, () => replaceLedgerFile(world.directory, snapshot))
+
+  expect((await get('/v1/status')).retention).toMatchObject({ pauseCause: 'events-lost', rooms: 0 })
+  await get('/v1/rooms/held')
+  await world.restart()
+  await world.api('post', '/v1/retention/resume').send({ reason: 'Settled' }).expect(200)
+  await world.restart({ RETENTION_DAYS: '30' })
+  await waitForExpiry('held')
 })

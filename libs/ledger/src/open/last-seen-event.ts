@@ -2,7 +2,10 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { pathToFileURL } from 'node:url'
-import { readVisibleEventAt, type RecordedEvent } from '#store'
+import { readVisibleEventAt, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
+import { readLastRestoreMark } from '../common/history-marks.js'
+import { CoverageReader } from '../coverage/coverage-log.js'
+import { readInstanceFile } from '../coverage/instance-file.js'
 import { pauseRetention } from '../retention/retention-pause.js'
 import type { OpenedStore } from './open-store.js'
 import { wasRestoredSinceLastRun } from './restore-progress.js'
@@ -27,17 +30,47 @@ export const readLastSeenEvent = (dataDir: string): EventReference | undefined =
 }
 
 /**
- * Pauses retention if EventStoreDB was restored while this instance was stopped. Call it before the read models are rebuilt, because without
- * a checkpoint sink, they are the only evidence.
+ * Pauses retention if the store returned to an earlier state while this instance was stopped. Call it before the read models are rebuilt
+ * and the instance reports, because without a checkpoint sink, `DATA_DIR` has the only evidence.
  */
-export const pauseRetentionIfRestored = async ({ store, maskedEvents }: OpenedStore, dataDir: string): Promise<void> => {
+export const pauseRetentionIfRestored = async (opened: OpenedStore, dataDir: string): Promise<void> => {
+  const { store } = opened
+  // The last event is the better evidence, because a lost report alone loses no hold. SQLite rewrites that event in place, though.
   const lastSeen = store.engine === 'eventstoredb' ? readLastSeenEvent(dataDir) : undefined
+  const lossId = await (lastSeen ? findLostEvent(opened, lastSeen) : findLostReport(store, dataDir))
+  if (lossId !== undefined && !(await wasRestoredSinceLastRun(store, dataDir))) {
+    await pauseRetention(store, 'events-lost', () => new Date().toISOString(), lossId)
+  }
+}
+
+/** Returns an ID for the loss if the store lacks the event. */
+const findLostEvent = async ({ store, maskedEvents }: OpenedStore, lastSeen: EventReference): Promise<string | undefined> => {
   // A rewrite changes an event's ID and stream, and a migration changes its position. Neither is a loss.
-  if (!lastSeen || maskedEvents?.has(lastSeen.position)) {
-    return
+  if (maskedEvents?.has(lastSeen.position)) {
+    return undefined
   }
   const event = await readVisibleEventAt(store.raw, lastSeen.stream, lastSeen.revision)
-  if (event !== 'hidden' && event?.id !== lastSeen.id && !(await wasRestoredSinceLastRun(store, dataDir))) {
-    await pauseRetention(store, 'events-lost', () => new Date().toISOString(), `position ${lastSeen.position}`)
+  return event === 'hidden' || event?.id === lastSeen.id ? undefined : `position ${lastSeen.position}`
+}
+
+/** Returns an ID for the loss if the store lacks this instance's last coverage report, and no later restore or pause accounts for that. */
+const findLostReport = async (log: EventLog, dataDir: string): Promise<string | undefined> => {
+  const lastReport = readInstanceFile(dataDir)?.lastReport
+  if (!lastReport) {
+    return undefined
   }
+  const reader = new CoverageReader(log, Date.now)
+  await reader.refresh().catch((error: unknown) => {
+    // A damaged or denied coverage stream must not keep the service from recording.
+    if (log.engine === 'eventstoredb' && !(error instanceof StreamAccessDeniedError)) {
+      throw error
+    }
+  })
+  const { id, until } = lastReport
+  // A ledger without any report is new rather than restored.
+  if (reader.runs.length === 0 || (reader.findRun(id)?.until ?? -Infinity) >= until) {
+    return undefined
+  }
+  const mark = await readLastRestoreMark(log)
+  return mark && Date.parse(mark.restoredAt) >= until ? undefined : `report ${id} ${until}`
 }
