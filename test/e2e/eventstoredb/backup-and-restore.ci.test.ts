@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { listUnfinishedRewrites } from '#ledger'
 import { getRestoreDirectory, openStore } from '#ledger/open'
 import { readLatestRuns } from '#ledger/restore'
@@ -9,11 +9,11 @@ import { loadSettings } from '#platform/settings'
 import { createNonRoomEvent } from '#store'
 import { downloadLedger } from '../../../apps/cli/src/backup/download-ledger.js'
 import { readLedgerFile } from '../../../apps/cli/src/stores.js'
+import { ErasureSync } from '../../../apps/service/src/erasure/erasure-sync.service.js'
 import { startDouble } from '../../double/index.js'
 import { findFilesContaining } from '../../support/file-search.js'
 import { runProgram } from '../../support/program.js'
 import { startRestorableWorld } from '../../support/restore-steps.js'
-import { startTcpProxy } from '../../support/tcp-proxy.js'
 import { readStoreEvents } from '../../support/test-store.js'
 import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
 import { closedAddress } from '../../support/unreachable.js'
@@ -163,20 +163,17 @@ it('finishes an erasure that was running during the backup, on either store', as
   const { world, second, backups, get, run, recordOldBroadcast, restartBoth, restoreTo, listRoomIds, verify, connect } = await start()
   await recordOldBroadcast('live_annabelle', 'annabelle')
   await recordOldBroadcast('shared', 'benjamin', 'annabelle')
-  const server = await connect()
-  const proxy = await startTcpProxy(() => world.store.url)
-  onTestFinished(() => proxy.close())
-  await second.stop()
-  await second.start({ EVENT_STORE_URL: `esdb://${new URL(proxy.url).host}?tls=false` })
+  // After its first rewrite, an erasure waits for the other instances. Extend that wait until the backup has ended.
+  const backupEnded = Promise.withResolvers<void>()
+  const wait = vi.spyOn(ErasureSync.prototype, 'waitForAllInstances').mockReturnValue(backupEnded.promise)
+  onTestFinished(() => wait.mockRestore())
   await second.api('post', '/v1/erasures').set('Prefer', 'respond-async').send({ account: 'annabelle', reason: 'Requested' }).expect(202)
-  // After its first rewrite, an erasure waits for the other instances. Cut it off there, so that it outlasts the backup.
-  await eventually(async () => (await server.syncRewrites!()) >= 0n)
-  proxy.setBlocked(true)
-  proxy.resetConnections()
+  await eventually(async () => wait.mock.calls.length > 0)
+  expect(await (await connect()).syncRewrites!()).toBeGreaterThanOrEqual(0n)
 
-  expect(await run(['backup', join(backups, 'backup')])).toMatchObject({ code: 0, stderr: '' })
+  expect(await run(['backup', join(backups, 'backup')]).finally(backupEnded.resolve)).toMatchObject({ code: 0, stderr: '' })
 
-  proxy.setBlocked(false)
+  wait.mockRestore()
   expect(await readLedgerFile(join(backups, 'backup', 'room-ledger.db'), listUnfinishedRewrites)).toMatchObject([{ kind: 'erasure' }])
   expect(await run(['restore', join(backups, 'backup'), '--dry-run'])).toMatchObject({ code: 0 })
   await restartBoth(restoreTo)
