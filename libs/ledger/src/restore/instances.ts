@@ -46,11 +46,14 @@ export const recordLostPeriod = async (store: EventStore, replaced: EventLog | u
   const lastWriteAt = Date.parse(String(lastEvent?.metadata['recordedAt']))
   await log.recordRestore(lastWriteAt < Date.now() ? lastWriteAt + 1 : Date.now())
 
-  // An instance that was running during the backup would count as silent, even if it has since stopped with an empty inbox.
-  const drainedRuns = replaced ? (await readLatestRuns(replaced)).filter(hasStoppedDrained) : []
-  for (const run of selectLatestRuns(log.runs)) {
-    if (!hasStoppedDrained(run) && drainedRuns.some(({ instance }) => instance === run.instance)) {
+  // An instance that was running during the backup would count as silent, even if it has since drained and stopped, or was declared gone.
+  const laterRuns = replaced ? await readLatestRuns(replaced) : []
+  for (const run of selectLatestRuns(log.runs).filter((each) => !hasStoppedDrained(each))) {
+    const laterRun = laterRuns.find(({ instance }) => instance === run.instance)
+    if (laterRun && hasStoppedDrained(laterRun)) {
       await log.recordRun({ ...run, cleanStop: true, waitingSince: undefined })
+    } else if (laterRun?.goneAt !== undefined && laterRun.goneAt !== run.goneAt) {
+      await log.recordRun({ ...run, cleanStop: run.cleanStop ?? false, goneAt: laterRun.goneAt })
     }
   }
 }
