@@ -22,7 +22,7 @@ export const startTwoInstances = async (extraSettings: Record<string, string> = 
       await service?.stop()
       service = undefined
     },
-    api: (method: 'get' | 'post', path: string) =>
+    api: (method: 'get' | 'post' | 'delete', path: string) =>
       createValidatingClient(service!.url)[method](path).set('Authorization', `Bearer ${world.secret}`),
   }
   onTestFinished(second.stop)

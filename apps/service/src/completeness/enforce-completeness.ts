@@ -2,6 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler, 
 import type { RetentionService } from '#ledger'
 import { assertIndexComplete, expiredBeforeHeader, type CompletenessMarks } from '../common/completeness.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
+import type { ErasureSync } from '../erasure/erasure-sync.service.js'
 import type { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { findCoverageMarks, type CoverageMarkDeps } from './coverage-marks.js'
 import {
@@ -15,6 +16,7 @@ import {
 
 export interface CompletenessDeps extends CoverageMarkDeps {
   readonly readConsistency: ReadConsistencyService
+  readonly erasureSync: Pick<ErasureSync, 'guardQuery'>
   readonly retention: Pick<RetentionService, 'expiredBefore'>
 }
 
@@ -37,7 +39,7 @@ export const enforceCompleteness = (fastify: FastifyInstance, deps: Completeness
 }
 
 const createHooks = (route: string, rules: CompletenessRules, deps: CompletenessDeps) => {
-  const { readConsistency, retention } = deps
+  const { readConsistency, erasureSync, retention } = deps
   const findExpiredBefore = (request: FastifyRequest, { statusCode }: FastifyReply): string | undefined => {
     const cutoff = rules.canExpire ? retention.expiredBefore() : undefined
     // A record that was not found may have expired.
@@ -50,6 +52,7 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     const content = findResponseContent(rules, query)
     const minPosition = query['minPosition']?.toString()
     const isPoll = readQueryTime(query, 'recordedSince') !== null
+    await erasureSync.guardQuery(rules.worksWithoutStore)
     const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
     const { coverageGaps, coveredSince, negligibleGaps, interval } = await findCoverageMarks(request, rules, deps)

@@ -11,6 +11,8 @@ export interface CompletenessRules {
   readonly isCurrentByDefault: boolean
   /** The response lacks the callbacks that wait in the inbox. */
   readonly dependsOnInbox: boolean
+  /** The route must respond during a store outage. */
+  readonly worksWithoutStore: boolean
   /** What the route returns if the request has neither `format` nor `count`. */
   readonly content: ResponseContent
   /** Set if the response reports coverage gaps: those between `from` and `to`, of a room's trail, or of an owner lookup. */
@@ -97,6 +99,7 @@ export const findCompletenessRules = (route: string): CompletenessRules | undefi
     isCurrentByDefault: isOneOf(singleRecordPaths),
     // The feed delivers the waiting callbacks after its cursor, so its reader misses nothing.
     dependsOnInbox: !isOneOf([...monitoringPaths, '/v1/events/*']),
+    worksWithoutStore: path === '/v1/callbacks',
     content: contentByPath[path] ?? 'records',
     coveragePeriod: coveragePeriodByPath[path],
   }

@@ -5,6 +5,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { pauseRetention } from '#ledger'
+import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger } from '#platform'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
 import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
@@ -14,9 +15,11 @@ import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 const pollIntervalMs = 1_000
 /** If the last poll for erasures is older than this, an incoming request triggers a new poll. */
 const pollValidForMs = 2_000
-/** How long a request waits for the erasure poll. Continuing after a timeout is safe, because erasures cannot run during a store outage. */
+/** How long a request waits for the erasure poll. After that, only a query that can contain personal data keeps waiting. */
 const pollTimeoutMs = 1_000
-/** How long a request waits for the read models to remove erased data. */
+/** An erasure gives the other instances this long to poll, so an older poll may have missed a finished erasure. */
+const maxPollAgeMs = pollValidForMs + pollTimeoutMs
+/** How long a request waits for an overdue poll, or for the read models to remove erased data. */
 const catchUpTimeoutMs = 5_000
 /** An erasure fails, and is retried, if the read models make no progress for this long. */
 const stallTimeoutMs = 30_000
@@ -46,6 +49,8 @@ export class ErasureSync {
   private handledRestoreCount = 0
   private lastPolledAt = performance.now()
   private isStoreUnavailable = false
+  /** Shared by the waiting queries, so that polls do not pile up during an outage. */
+  private overduePoll: Promise<void> | undefined
   private isCatchingUp = false
   private caughtUp = Promise.resolve()
   /** When this instance last detected an erasure. Reset to undefined once compaction has removed the erased data from its disk. */
@@ -57,7 +62,8 @@ export class ErasureSync {
     @Inject(AUDIT_LOG) auditLog: AuditLog,
     @Inject(LOGGER) private readonly logger: Logger,
     private readonly clock: Clock,
-    receivedCallbacks: ReceivedCallbackLog,
+    private readonly receivedCallbacks: ReceivedCallbackLog,
+    private readonly coverage: Coverage,
   ) {
     store.invalidation.subscribe(() => receivedCallbacks.forgetRooms())
     this.readModels = [roomIndex, auditLog]
@@ -137,6 +143,27 @@ export class ErasureSync {
   }
 
   /**
+   * Keeps an instance that is cut off from the store from serving data that another instance has erased meanwhile.
+   * @param worksWithoutStore True for the callback report, which then omits its room IDs instead of failing.
+   * @throws StoreUnavailableError
+   */
+  async guardQuery(worksWithoutStore: boolean): Promise<void> {
+    const oldestValidPoll = performance.now() - maxPollAgeMs
+    if (!this.isEnabled || this.lastPolledAt >= oldestValidPoll || this.isOnlyInstance) {
+      return
+    }
+    if (worksWithoutStore) {
+      this.receivedCallbacks.forgetRooms()
+      return
+    }
+    const poll = (this.overduePoll ??= this.poll().finally(() => (this.overduePoll = undefined)))
+    await withTimeout(catchUpTimeoutMs, () => poll, { fallback: undefined })
+    if (this.lastPolledAt < oldestValidPoll || !(await this.waitUntilCurrent())) {
+      throw new StoreUnavailableError('This instance cannot check for erasures by other instances')
+    }
+  }
+
+  /**
    * Pauses retention if the server was restored while this instance was running. The next poll then drops the erasures that were lost.
    * @throws StoreUnavailableError
    */
@@ -151,6 +178,11 @@ export class ErasureSync {
         'EventStoreDB has lost events, probably in a restore. Repeat the holds and erasures since its backup. See docs/how-to/back-up-and-restore.md',
       )
     }
+  }
+
+  /** A stopped instance counts too, because it may have started since the last poll. */
+  private get isOnlyInstance(): boolean {
+    return new Set(this.coverage.runs.map(({ instance }) => instance)).size <= 1
   }
 
   private async pollAndCompact(signal: AbortSignal): Promise<void> {
@@ -176,7 +208,7 @@ export class ErasureSync {
       this.caughtUp = this.catchUpTo(position)
     }
     await this.onPoll()
-    this.lastPolledAt = startedAt
+    this.lastPolledAt = Math.max(this.lastPolledAt, startedAt)
     this.isStoreUnavailable = false
   }
 
@@ -189,7 +221,7 @@ export class ErasureSync {
   }
 
   private async waitForAllInstances(): Promise<void> {
-    await delay(pollValidForMs + pollTimeoutMs)
+    await delay(maxPollAgeMs)
     await this.poll()
     await this.waitForReadModels()
   }

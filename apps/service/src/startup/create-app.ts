@@ -64,6 +64,7 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
   installAuthentication(app, settings)
   enforceCompleteness(fastify, {
     readConsistency: app.get(ReadConsistencyService),
+    erasureSync: app.get(ErasureSync),
     retention: app.get(RETENTION),
     coverage: app.get(Coverage),
     ledger: app.get(ROOM_LEDGER),
