@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readdir, rm } from 'node:fs/promises'
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../support/call-program.js'
@@ -60,4 +60,19 @@ it('pauses retention once, without a sink, if the ledger file is older than its 
   await world.api('post', '/v1/retention/resume').send({ reason: 'Settled' }).expect(200)
   await world.restart({ RETENTION_DAYS: '30' })
   await waitForExpiry('held')
+})
+
+it('does not pause retention after the restore command, even if the last report came from a clock that was ahead', async () => {
+  const { world, get, backUp, restore } = await startRestorableWorld(undefined, { RETENTION_DAYS: '30' })
+  const file = join(world.directory, 'instance.json')
+  const postdateLastReport = async () => {
+    const state = JSON.parse(await readFile(file, 'utf8'))
+    state.lastReport.until += 86_400_000
+    await writeFile(file, JSON.stringify(state))
+  }
+  await backUp()
+
+  await restore({ prepare: postdateLastReport })
+
+  expect((await get('/v1/status')).retention.pauseCause).not.toBe('events-lost')
 })

@@ -72,5 +72,7 @@ const findLostReport = async (log: EventLog, dataDir: string): Promise<string | 
     return undefined
   }
   const mark = await readLastRestoreMark(log)
-  return mark && Date.parse(mark.restoredAt) >= until ? undefined : `report ${id} ${until}`
+  // A report from a clock that was ahead cannot be ordered by time.
+  const isMarkNewer = mark && (until > Date.now() ? !reader.hasReportAfter(mark.position) : Date.parse(mark.restoredAt) >= until)
+  return isMarkNewer ? undefined : `report ${id} ${until}`
 }
