@@ -20,10 +20,11 @@ import { withRawView } from '../../../test/support/raw-view.js'
  */
 export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStore => {
   const log: RecordedEvent[] = []
+  const streams = new Map<string, { events: RecordedEvent[]; revisionById: Map<string, number> }>()
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
   const head = () => log.at(-1)?.position ?? -1n
-  const getStreamEvents = (stream: string) => log.filter((event) => event.stream === stream)
+  const getStreamEvents = (stream: string) => streams.get(stream)?.events ?? []
   const assertOpen = () => {
     if (closing.signal.aborted) {
       throw new StoreUnavailableError('the store is closed')
@@ -34,7 +35,7 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
     assertOpen()
     const events =
       direction === 'forwards'
-        ? getStreamEvents(stream).filter(({ revision }) => revision >= (from ?? 0))
+        ? getStreamEvents(stream).slice(Math.max(0, from ?? 0))
         : getStreamEvents(stream)
             .filter(({ revision }) => revision <= (from ?? Infinity))
             .toReversed()
@@ -66,9 +67,8 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
       assertOpen()
-      const storedEvents = getStreamEvents(stream)
+      const { events: storedEvents, revisionById } = streams.get(stream) ?? { events: [], revisionById: new Map() }
       const lastRevision = storedEvents.length - 1
-      const revisionById = new Map(storedEvents.map(({ id, revision }) => [id, revision]))
       const checksIds = alwaysDeduplicates || (expected !== 'any' && expected !== lastRevision)
       const verdict = checkAppend(
         expected,
@@ -81,8 +81,12 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
       const idempotent = verdict.kind === 'idempotent'
       if (!idempotent) {
         for (const [index, event] of structuredClone(events).entries()) {
-          log.push({ ...event, stream, revision: lastRevision + 1 + index, position: BigInt(log.length + 1) })
+          const recorded = { ...event, stream, revision: lastRevision + 1 + index, position: BigInt(log.length + 1) }
+          log.push(recorded)
+          storedEvents.push(recorded)
+          revisionById.set(recorded.id, recorded.revision)
         }
+        streams.set(stream, { events: storedEvents, revisionById })
         growth.notify()
       }
       const revision = idempotent ? verdict.revision : lastRevision + events.length
