@@ -30,12 +30,12 @@ const simulate = ({ config = correctConfig, isShared = false } = {}) => {
   const store = { ...createMemoryStore(), ...(isShared && { syncRewrites: async () => -1n }) }
   const epoch = Date.now()
   const now = () => Date.now()
-  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0 }
+  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0, lastLossAt: -Infinity }
   const send = async () => {
     outside.probes += 1
     return outside.isProxyUp ? undefined : 'ECONNREFUSED'
   }
-  const losses = { findOutages: async () => [], summarize: () => ({ lastLossAt: -Infinity, lastRecordedAt: -Infinity }) }
+  const losses = { findOutages: async () => [], summarize: () => ({ lastLossAt: outside.lastLossAt, lastRecordedAt: -Infinity }) }
 
   const start = async () => {
     const tracker = new RunTracker({ dataDir, inbox: { backlog: { waiting: 0, oldestReceivedAt: null } }, now, steadyNow: now, logger })
@@ -122,6 +122,17 @@ describe('the probe', () => {
     expect(instance.listGaps()).toEqual([['not-arriving', 900, Infinity]])
   })
 
+  it('causes no gap if it fails only once', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await pass(90)
+    outside.isProxyUp = false
+    await pass(35)
+    outside.isProxyUp = true
+    await pass(20)
+    expect([outside.probes, instance.listGaps()]).toEqual([3, []])
+  })
+
   it('causes no gap until it has succeeded once', async () => {
     const { start, outside } = simulate()
     outside.isProxyUp = false
@@ -193,6 +204,63 @@ describe("the vendor's configuration", () => {
     expect(second.listGaps()).toEqual([['not-arriving', between(3 * hour - 5, 3 * hour + 10), Infinity]])
   })
 
+  it('is a gap for a wrong URL, although steady callbacks continued while the vendor applied it', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(900)
+    outside.config = mirrorConfig
+    await instance.receiveFor(140)
+    await pass(80)
+    expect([instance.listGaps().at(-1), instance.arrival.verdict.state]).toEqual([['not-arriving', 1040, Infinity], 'other-address'])
+  })
+
+  it.each([
+    ['steady callbacks that outlast the delay', 900, 200],
+    ['one callback on a quiet service', 10, 10],
+  ])('is no gap for a mirror that replaces the correct URL, after %s', async (_, secondsBefore, secondsAfter) => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await pass(900 - secondsBefore)
+    await instance.receiveFor(secondsBefore)
+    outside.config = mirrorConfig
+    await pass(20)
+    await instance.receiveFor(10)
+    await pass(5)
+    expect(instance.arrival.verdict.outage).toBeUndefined()
+    await instance.receiveFor(secondsAfter - 10)
+    await pass(600)
+    expect(instance.listGaps()).toEqual([])
+  })
+
+  it('is no gap if a new installation is connected right after its start', async () => {
+    const { start, outside } = simulate({ config: { ...correctConfig, url: undefined } })
+    const instance = await start()
+    await pass(5)
+    outside.config = correctConfig
+    await pass(30)
+    expect(instance.listGaps()).toEqual([])
+  })
+
+  it("keeps the gap before a mirror's first callback if reconciliation found a loss", async () => {
+    const { start, outside } = simulate({ config: mirrorConfig })
+    const instance = await start()
+    await pass(60)
+    outside.lastLossAt = Date.now()
+    await instance.receiveFor(10)
+    await pass(30)
+    expect(instance.listGaps()).toEqual([['not-arriving', 0, 70]])
+  })
+
+  it('is a gap if the token changes behind a mirror', async () => {
+    const { start, outside } = simulate({ config: mirrorConfig })
+    const instance = await start()
+    await instance.receiveFor(20)
+    await pass(5)
+    outside.config = { ...mirrorConfig, token: 'other' }
+    await pass(30)
+    expect(instance.listGaps()).toEqual([['not-arriving', 20, Infinity]])
+  })
+
   it('keeps the gap of a wrong URL that a mirror repairs later', async () => {
     const { start, outside } = simulate()
     const instance = await start()
@@ -203,6 +271,23 @@ describe("the vendor's configuration", () => {
     await pass(600)
     expect(instance.listGaps()).toEqual([['not-arriving', 600, 1210]])
   })
+})
+
+it('stores the growing end of an open outage, which is all that release 0.4.0 reads', async () => {
+  const { start, store } = simulate({ config: mirrorConfig })
+  await start()
+  await pass(300)
+  const record = (await Array.fromAsync(store.readStream('coverage'))).findLast(({ type }) => type === 'GapObserved')!
+  expect(Date.now() - record.data.to).toBeLessThan(60_000)
+})
+
+it('reports a rejection as the current outage for five minutes', async () => {
+  const { tracker, arrival } = await simulate().start()
+  tracker.recordRejection()
+  await pass(290)
+  expect(arrival.verdict.state).toBe('rejecting')
+  await pass(20)
+  expect(arrival.verdict.outage).toBeUndefined()
 })
 
 describe('a refused signature that another instance accepted', () => {

@@ -24,6 +24,14 @@ export const configDelayMs = 120_000
 const readIntervalMs = 15_000
 /** A new installation gets this long to be connected. */
 const setupGraceMs = 10_000
+/** Traffic is steady if it has lasted this long without a pause as long as the vendor's delay. */
+const steadyTrafficMs = 600_000
+/** Under steady traffic, only a callback this long after a change proves a URL. The vendor's delay is approximate, so this adds a margin. */
+const urlProofDelayMs = configDelayMs + 60_000
+/** A URL that has seen callbacks, but has no proof yet, is an outage after a silence of this length. */
+const maxUnprovenSilenceMs = 60_000
+
+const toSteadyTrafficProof = (faultId: string): string => toProof('steady-traffic', faultId)
 
 const toParts = (commands: readonly string[]): readonly ArrivalPart[] => [
   'url',
@@ -41,6 +49,9 @@ export class ConfigWatch {
   private correctSince = new Map<ArrivalPart, number>()
   private attemptedAt = -Infinity
   private readAt = -Infinity
+  /** As of the previous read. */
+  private lastCallbackAt = -Infinity
+  private lastPauseAt = Infinity
   private reading: Promise<void> | undefined
 
   constructor(private readonly deps: ConfigWatchDeps) {
@@ -70,8 +81,10 @@ export class ConfigWatch {
     const isSentElsewhere = faults.some(({ part }) => part === 'url')
     return faults.flatMap(({ id, part, problem }) => {
       const from = findLastEvidence(coverage.evidence, part)
-      const isBeingSetUp = from === -Infinity && !this.wasCorrect(part) && this.readAt - notes.state.faultsSince[id]! < setupGraceMs
-      const isOutage = from <= this.readAt && !isBeingSetUp && (part === 'url' || !isSentElsewhere)
+      const faultSince = notes.state.faultsSince[id]!
+      const isBeingSetUp = from === -Infinity && !this.wasCorrect(part) && this.readAt - faultSince < setupGraceMs
+      const mayBeMirror = isOtherUrl(problem) && from > faultSince && this.readAt - from < maxUnprovenSilenceMs
+      const isOutage = from <= this.readAt && !isBeingSetUp && !mayBeMirror && (part === 'url' || !isSentElsewhere)
       return isOutage ? [{ part, problem, faultId: id, from, detectedAt: this.readAt }] : []
     })
   }
@@ -104,10 +117,12 @@ export class ConfigWatch {
     this.readAt = this.attemptedAt
     this.state = findCallbackConfigProblems(config, requirements)[0] ?? 'connected'
     this.faults = findConfigFaults(config, requirements)
+    this.noteSteadyTraffic(findLastEvidence(evidence, 'delivery'))
     for (const { id, part } of this.faults) {
       // Only a callback between two reads of the same fault is known to have arrived under it.
       const lastCallbackAt = evidence[part === 'url' || part === 'token' ? 'delivery' : part] ?? -Infinity
-      if (lastCallbackAt > (notes.state.faultsSince[id] ?? Infinity)) {
+      const delayMs = coverage.hasProof(toSteadyTrafficProof(id)) ? urlProofDelayMs : 0
+      if (lastCallbackAt > (notes.state.faultsSince[id] ?? Infinity) + delayMs) {
         notes.noteProof(id)
       }
     }
@@ -116,6 +131,22 @@ export class ConfigWatch {
       this.readAt,
     )
     this.noteCorrectParts()
+  }
+
+  /**
+   * Notes a URL that was changed under steady traffic. The vendor then keeps calling the previous URL for a while, so the first callbacks
+   * prove nothing. A quiet service has to accept any callback as proof, because a mirror may not send another for hours.
+   */
+  private noteSteadyTraffic(lastCallbackAt: number): void {
+    const { notes } = this.deps
+    if (this.readAt - this.lastCallbackAt >= configDelayMs) {
+      this.lastPauseAt = this.readAt
+    }
+    this.lastCallbackAt = lastCallbackAt
+    const newUrl = this.faults.find(({ id, problem }) => isOtherUrl(problem) && !(id in notes.state.faultsSince))
+    if (newUrl && this.readAt - this.lastPauseAt >= steadyTrafficMs) {
+      notes.noteProof(toSteadyTrafficProof(newUrl.id))
+    }
   }
 
   private noteCorrectParts(): void {
