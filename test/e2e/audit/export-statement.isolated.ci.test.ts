@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createAuditSteps } from '../../support/audit-steps.js'
+import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, token, type World } from '../../support/world.js'
 
 let world: World
 const downloadLines = async (query: string) => (await createAuditSteps(world).download(`/v1/audit/export?${query}`)).text.split('\n')
@@ -29,4 +30,30 @@ it('resumes an export with the same seal after a restart has added a gap', async
   await world.restart()
   expect(await downloadLines(`size=${JSON.parse(header!).size}&after=${JSON.parse(row!).content.id}`)).toEqual(rest)
   expect(await readNotes('')).toHaveLength(JSON.parse(header!).notes.length + 1)
+})
+
+const expectToResume = async ([header, row, ...rest]: string[]) =>
+  expect(await downloadLines(`size=${JSON.parse(header!).size}&after=${JSON.parse(row!).content.id}`)).toEqual(rest)
+
+it('resumes an export with the same seal after a gap was declared, which a new export at that size states', async () => {
+  const earlier = await downloadLines('')
+  await world.api('post', '/v1/coverage').send({ from: '2026-03-01T10:00:00Z', to: '2026-03-01T11:00:00Z', reason: 'Incident' }).expect(201)
+  await expectToResume(earlier)
+
+  const later = await downloadLines(`size=${JSON.parse(earlier[0]!).size}`)
+  expect(later[0]).toContain('(declared)')
+  await expectToResume(later)
+})
+
+it('resumes an export with the same seal after an outage was detected, or was withdrawn', async () => {
+  const statesOutage = async () => (await readNotes('')).join().includes('(not-arriving)')
+  const beforeOutage = await downloadLines('')
+  world.sandbox.setCallback(`${world.url}/mirror`, token)
+  await expect.poll(statesOutage, { interval: 500 }).toBe(true)
+  await expectToResume(beforeOutage)
+
+  const duringOutage = await downloadLines('')
+  await world.callback(buildCreateCallback('mirrored', 'anna', Date.now())).expect(200)
+  await expect.poll(statesOutage, { interval: 500 }).toBe(false)
+  await expectToResume(duringOutage)
 })

@@ -5,6 +5,15 @@ import { Coverage } from '#ledger/coverage'
 import type { CoverageGap } from '#room'
 import { RETENTION } from '../erasure/tokens.js'
 
+interface StatementOptions {
+  /** When the first export at this checkpoint began. Later periods are left out, so that the sealed first line can be reproduced. */
+  readonly startedAt: string | undefined
+  /** When a resumed export began. Gaps that became known later are left out, even if they lie in the past. */
+  readonly knownAt: string | undefined
+  /** Also lists the gaps between this time and the period. */
+  readonly relevantSince: string | undefined
+}
+
 /** States what may be missing from the period of an export. */
 @Injectable()
 export class ExportStatementService {
@@ -13,13 +22,10 @@ export class ExportStatementService {
     private readonly coverage: Coverage,
   ) {}
 
-  /**
-   * @param startedAt When a resumed export began. Anything later is left out, because it must reproduce its sealed first line.
-   * @param relevantSince Also lists the gaps between this time and the period.
-   */
-  async describePeriod(period: Pick<ExportFilter, 'from' | 'to'>, startedAt?: string, relevantSince?: string): Promise<LedgerStatement> {
+  async describePeriod(period: Pick<ExportFilter, 'from' | 'to'>, options: StatementOptions): Promise<LedgerStatement> {
+    const { startedAt, knownAt, relevantSince } = options
     const from = relevantSince !== undefined && relevantSince < (period.from ?? '') ? relevantSince : period.from
-    const [{ since, gaps }] = await Promise.all([this.coverage.read({ ...period, from }), this.retention.refresh()])
+    const [{ since, gaps }] = await Promise.all([this.coverage.read({ ...period, from }, knownAt), this.retention.refresh()])
     const cutoff = this.retention.expiredBefore()
     return {
       coverageSince: since !== null && since <= (startedAt ?? since) ? since : undefined,

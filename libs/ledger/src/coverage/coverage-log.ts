@@ -30,6 +30,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   private readonly lastEvents = new Map<string, RecordedEvent>()
   private requests: { readonly revision: number; readonly at: number }[] = []
   private gaps: GapSpan[] = []
+  private readonly recordingTimes = new WeakMap<GapSpan, number>()
   private storedOutages: readonly Outage[] = []
   private readonly evidenceByInstance = new Map<string, ArrivalEvidence>()
   private readonly proofs = new Set<string>()
@@ -48,6 +49,11 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 
   get observedGaps(): readonly GapSpan[] {
     return this.gaps
+  }
+
+  /** @param gap An element of `observedGaps`. */
+  wasDeclaredAfter(gap: GapSpan, time: number): boolean {
+    return gap.cause === 'declared' && this.recordingTimes.get(gap)! > time
   }
 
   get outages(): readonly Outage[] {
@@ -135,7 +141,9 @@ export class CoverageReader<Store extends EventLog = EventLog> {
         if (outage) {
           outageRecords.push({ ...outage, from, to })
         } else {
-          this.gaps.push({ from, to, cause: actualCause })
+          const gap = { from, to, cause: actualCause }
+          this.gaps.push(gap)
+          this.recordingTimes.set(gap, at)
         }
       } else if (type === 'ReportsRequested') {
         this.requests.push({ revision, at })

@@ -26,7 +26,7 @@ import {
   type GoneRefusal,
   type SilentInstanceStatus,
 } from './other-instances.js'
-import { mergeEvidence, mergeOutageRecords, toOutageGaps, type ArrivalEvidence, type Outage } from './outage.js'
+import { getOutagesAsOf, mergeEvidence, mergeOutageRecords, toOutageGaps, type ArrivalEvidence, type Outage } from './outage.js'
 import { RestoreDetector } from './restore-detector.js'
 import type { RunTracker } from './run-tracker.js'
 
@@ -72,6 +72,9 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
   from: from ? Date.parse(from) : -Infinity,
   to: to ? Date.parse(to) : Infinity,
 })
+
+const selectOverlapping = (gaps: readonly GapSpan[], { from, to }: TimeSpan): readonly GapSpan[] =>
+  gaps.filter((gap) => gap.from < to && gap.to > from)
 
 /** Reports this instance's runs to the store, and says when the ledger as a whole may have missed callbacks. */
 export class Coverage {
@@ -127,11 +130,14 @@ export class Coverage {
 
   /**
    * Returns the gaps that overlap a period, oldest first, after reading the other instances' latest reports.
+   * @param knownAt Leaves out the gaps that were declared, and the outages that were detected, after this time.
    * @throws StoreUnavailableError
    */
-  async read(period: CoveragePeriod = {}): Promise<CoverageStatement> {
+  async read(period: CoveragePeriod = {}, knownAt?: string): Promise<CoverageStatement> {
     await this.catchUp()
-    return { since: this.since, gaps: this.findGaps(toTimeSpan(period)).map(toCoverageGap) }
+    const { since, gaps } = this.derive()
+    const knownGaps = knownAt === undefined ? gaps : this.deriveGapsAsOf(Date.parse(knownAt))
+    return { since, gaps: selectOverlapping(knownGaps, toTimeSpan(period)).map(toCoverageGap) }
   }
 
   /** Reads the other instances' latest reports. */
@@ -149,8 +155,8 @@ export class Coverage {
    * Returns the gaps that overlap a span, oldest first, from memory. The other instances' reports may be a second old.
    * @throws StoreUnavailableError if the records have never been read
    */
-  findGaps({ from, to }: TimeSpan): readonly GapSpan[] {
-    return this.derive().gaps.filter((gap) => gap.from < to && gap.to > from)
+  findGaps(span: TimeSpan): readonly GapSpan[] {
+    return selectOverlapping(this.derive().gaps, span)
   }
 
   /** The runs of all instances. Like the following members, it includes what this instance has not reported yet, and needs no store. */
@@ -312,6 +318,14 @@ export class Coverage {
       this.outageCache = { stored, unreported, all, open: all.filter(({ status }) => status === 'open') }
     }
     return this.outageCache
+  }
+
+  private deriveGapsAsOf(knownAt: number): readonly GapSpan[] {
+    const observedGaps = [
+      ...this.observedGaps.filter((gap) => !this.log.wasDeclaredAfter(gap, knownAt)),
+      ...toOutageGaps(getOutagesAsOf(this.outages, knownAt)),
+    ]
+    return deriveCoverageGaps({ runs: this.runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt! })
   }
 
   private derive(): DerivedCoverage {

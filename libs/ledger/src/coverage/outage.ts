@@ -52,6 +52,10 @@ export const mergeOutageRecords = (records: readonly Outage[]): readonly Outage[
   return [...new Map(ordered.map((outage) => [`${outage.part} ${outage.detectedAt}`, outage])).values()]
 }
 
+/** Returns the outages that had been detected by `time`, in the state that they had then. */
+export const getOutagesAsOf = (outages: readonly Outage[], time: number): readonly Outage[] =>
+  outages.filter(({ detectedAt }) => detectedAt <= time).map((outage) => (outage.to > time ? { ...outage, status: 'open' } : outage))
+
 export const toOutageGaps = (outages: readonly Outage[]): readonly GapSpan[] =>
   outages
     .filter(({ status }) => status !== 'withdrawn')

@@ -8,6 +8,7 @@ import {
   erasuresStream,
   getTimelineAtRevision,
   isRefusal,
+  type AccessRecord,
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
@@ -112,9 +113,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return unreportedChanges
     }
     const startedAt = firstRequest && String(firstRequest.metadata['recordedAt'])
+    const knownAt = after !== undefined && firstRequest ? await this.findStartOfDownload(firstRequest, size) : undefined
     const owners = evidence && (await this.readStatedOwners(options, size))
     const statement = {
-      ...(await this.statements.describePeriod({ from, to }, startedAt, owners?.from)),
+      ...(await this.statements.describePeriod({ from, to }, { startedAt, knownAt, relevantSince: owners?.from })),
       ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges, owners }),
     }
 
@@ -219,6 +221,18 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const from = (await this.findLastRevisionInTree(accessLogStream, treeSize)) + 1
     const [request] = await Array.fromAsync(this.store.readStream(accessLogStream, { from, limit: 1 }))
     return request
+  }
+
+  /** A client can also begin an export at an older checkpoint, so the latest such request takes precedence over the first request. */
+  private async findStartOfDownload(firstRequest: RecordedEvent, treeSize: number): Promise<string> {
+    let start = firstRequest
+    for await (const entry of this.store.readStream(accessLogStream, { from: firstRequest.revision })) {
+      const { route, query, status } = entry.data as Partial<AccessRecord>
+      if (route === '/v1/audit/export' && status === 200 && query?.['size'] === String(treeSize) && query['after'] === undefined) {
+        start = entry
+      }
+    }
+    return String(start.metadata['recordedAt'])
   }
 
   /** Returns the revision of the stream's last event that the checkpoint covers, or -1 if there is none. */
