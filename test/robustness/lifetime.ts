@@ -157,6 +157,9 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     if (options.hasProxy) {
       await system.enableProbe()
     }
+    if ('actAsEmployee' in steps) {
+      await system.enableSignIn()
+    }
     await system.start()
     await untilFinished(async () => {
       const { body, text } = await system.instances[0].call('PUT', consumerPath, { from: 'start' })

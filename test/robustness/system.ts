@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { signCallback } from '#live-engine/wire'
 import { KeyedMutex } from '#async'
+import { startIssuer } from '../../libs/platform/test/support/issuer.js'
 import { buildSignedQuery } from '../support/signed-query.js'
 import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.js'
 import { closedAddress } from '../support/unreachable.js'
@@ -35,6 +36,9 @@ export class System {
   readonly settings: Record<string, string> = {}
   /** An erased person is replaced with a new one. */
   readonly people = { ann: 'annabelle00', ben: 'benedict00', cy: 'cyrillus00' }
+  /** The name of the person who signs in with OIDC. */
+  employee = 'employee10'
+  issuer: Awaited<ReturnType<typeof startIssuer>> | undefined
   /** The steps that later steps overlap. */
   readonly inFlight: Promise<unknown>[] = []
   /** How many more steps the fault of each instance lasts. */
@@ -118,6 +122,12 @@ export class System {
     this.proxy = this.#cleanup.adopt(await startTcpProxy(findTarget), (proxy) => proxy.close())
     this.vendor.config.Url = `${this.proxy.url}/callbacks/live`
     Object.assign(this.settings, { PUBLIC_URL: this.proxy.url, LIVE_CALLBACK_PROBE: 'true' })
+  }
+
+  /** Call it before `start`. */
+  async enableSignIn(): Promise<void> {
+    this.issuer = this.#cleanup.adopt(await startIssuer(), (issuer) => issuer.close())
+    Object.assign(this.settings, { OIDC_ISSUER: this.issuer.url, OIDC_AUDIENCE: 'room-ledger' })
   }
 
   /** The room `own` is named after Ann, so erasing her renames it. */

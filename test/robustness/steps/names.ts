@@ -1,0 +1,49 @@
+import fc from 'fast-check'
+import { allScopes } from '../../support/keys-file.js'
+import { ensureEqual } from '../model/invariants.js'
+import { clock } from '../simulation/clock.js'
+import { defineStep } from './step.js'
+
+const toCredentialId = (name: string): string => name.replace('employee', 'subject')
+
+/** Records the employee's name in a room, in the access log, and in a consumer, which a restore carries over. */
+export const actAsEmployee = defineStep({
+  weight: 5,
+  isBlocking: true,
+  args: {},
+  run: async (system, instance) => {
+    if (!instance.isHealthy) {
+      return
+    }
+    const name = system.employee
+    const sub = toCredentialId(name)
+    const token = await system.issuer!.token({ sub, name, scope: allScopes.join(' '), exp: clock.now() / 1000 + 3_600 })
+    const headers = { authorization: `Bearer ${token}` }
+    // The vendor has no such room, so the request is recorded and causes no callback.
+    await system.call(instance, 'DELETE', '/v1/rooms/office', undefined, headers)
+    await system.call(instance, 'GET', `/v1/audit/activity?person=${name}`, undefined, headers)
+    const { status, body } = await system.call(instance, 'PUT', `/v1/consumers/${sub}`, { from: 'start' }, headers)
+    if (status !== 503) {
+      ensureEqual('figuresAreTrue', body.createdBy?.name, name, 'The name of the requester')
+    }
+  },
+})
+
+export const eraseEmployee = defineStep({
+  weight: 3,
+  args: { byId: fc.boolean() },
+  run: async (system, instance, { byId }) => {
+    if (instance.mode !== 'serving') {
+      return
+    }
+    const name = system.employee
+    system.employee = name.replace(/\d+/, (number) => String(Number(number) + 1))
+    // The ID stays, so the model watches the name in both cases.
+    const erasure = system.model.beginErasure(name)
+    const request = { account: byId ? toCredentialId(name) : name, reason: 'left the company' }
+    const { status, body } = await system.call(instance, 'POST', '/v1/erasures', request, { Prefer: 'respond-async' })
+    if (status === 202) {
+      erasure.erasureId = body.erasureId
+    }
+  },
+})
