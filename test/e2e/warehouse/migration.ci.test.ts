@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { migrations } from '../../../apps/cli/src/sync/migrations.js'
 import { activitySettings, importActivity } from '../../support/activity.js'
+import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
 import { startRequestHook } from '../../support/request-hook.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
@@ -14,6 +15,8 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the table
     postgres = await startPostgres()
     world = await createWorld({ ...activitySettings, RECONCILE_RATE: '0' })
     await importActivity(world, { hosts: 6, days: 4, includeGifts: false, until: Date.parse('2026-03-10') })
+    // Every poll reads the newest changes again. Without a later room, that alone would fill the new columns.
+    await world.callback(buildCreateCallback('later', 'anna', Date.now())).expect(200)
     await using current = await openWarehouse(postgres, 'current')
     await current.sync(world)
   })
