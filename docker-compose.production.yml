@@ -52,8 +52,20 @@ services:
         ${AUDIT_S3_ACCESS_KEY_ID:+checkpoints:/checkpoints:}${AUDIT_S3_ACCESS_KEY_ID:-\
         ${AUDIT_CHECKPOINT_SINK:-checkpoints}:/checkpoints: for a URL as the sink add the line CONTAINER_SINK_VOLUME=checkpoints to .env}}}"
     healthcheck:
+      # A leftover variable can select the wrong mount above, so the check makes `up --wait` fail. It reads the mount table instead of
+      # the sink, because the service still records callbacks while a mounted sink fails.
       test:
-        [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+        - CMD
+        - node
+        - -e
+        - |
+          const sink = process.env.AUDIT_CHECKPOINT_SINK
+          const mountPoints = fs.readFileSync('/proc/mounts', 'utf8').trim().split('\n').map((line) => line.split(' ')[1])
+          const containsSink = (mountPoint) => (path.resolve(sink) + '/').startsWith(mountPoint.replaceAll('\\040', ' ') + '/')
+          if (!sink.includes('://') && !mountPoints.some(containsSink)) {
+            throw new Error('The sink is not mounted. In .env, set CHECKPOINT_DIR and AUDIT_CHECKPOINT_SINK to its absolute path.')
+          }
+          fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))
       interval: 5s
       timeout: 10s
       retries: 3

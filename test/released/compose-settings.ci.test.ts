@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { loadSettings } from '#platform'
 import { composeCommand, resolveCompose } from '../deploy/support/compose.js'
@@ -16,6 +17,29 @@ const findSink = (variables: Record<string, string>): string | undefined => {
   const mount = mounts.find(({ target }) => sink.startsWith(target))
   return mount && sink.replace(mount.target, mount.source)
 }
+
+/** Runs the health check against the container's mounts and a healthy service, and returns its exit code. */
+const runHealthCheck = async (variables: Record<string, string>): Promise<number> => {
+  const { services } = resolveCompose([], 'docker-compose.production.yml', { ...productionEnv, ...variables })
+  const { environment, mounts, healthcheck } = services['service']!
+  const mountTable = [{ target: '/' }, ...mounts].map(({ target }) => `disk ${resolve(target).replaceAll(' ', '\\040')} ext4 rw 0 0\n`)
+  return runInNewContext(healthcheck!.at(-1)!, {
+    process: { env: environment, exit: (code: number) => code },
+    fs: { readFileSync: () => mountTable.join('') },
+    path: { resolve },
+    fetch: async () => ({ ok: true }),
+  })
+}
+
+it.each([...composeSinks.map(([, variables]) => variables), {}, { CHECKPOINT_DIR: '/mnt/checkpoint copies/' }])(
+  'the container is healthy if its sink is mounted or a URL (case %#)',
+  (variables) => expect(runHealthCheck(variables)).resolves.toBe(0),
+)
+
+it.each([{ AUDIT_S3_ACCESS_KEY_ID: 'AKID1' }, { CONTAINER_SINK_VOLUME: 'checkpoints' }, { CHECKPOINT_DIR: '/mnt/check' }])(
+  'the container is unhealthy if a leftover %o keeps its sink from being mounted',
+  (leftover) => expect(runHealthCheck({ AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints', ...leftover })).rejects.toThrow('CHECKPOINT_DIR'),
+)
 
 it.each(composeSinks)('production Compose keeps the sink of a .env from %s (case %#)', (_, variables) => {
   const sink = variables['AUDIT_CHECKPOINT_SINK']!
