@@ -116,7 +116,7 @@ export class System {
     this.model.applyRetention()
   }
 
-  /** Puts a proxy in front of the instances, and lets them probe it. Call it before `start`. */
+  /** Puts a proxy in front of the instances, and lets them probe it. Starts an OIDC issuer and adds it to the settings. Call this before `start`, because instances read their settings at startup. */
   async enableProbe(): Promise<void> {
     const findTarget = (): string => this.instances.find(({ url }) => url)?.url ?? `http://${closedAddress}`
     this.proxy = this.#cleanup.adopt(await startTcpProxy(findTarget), (proxy) => proxy.close())

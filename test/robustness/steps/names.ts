@@ -38,7 +38,7 @@ export const eraseEmployee = defineStep({
     }
     const name = system.employee
     system.employee = name.replace(/\d+/, (number) => String(Number(number) + 1))
-    // The ID stays, so the model watches the name in both cases.
+    // An erasure by credential ID also removes only the name, so the model always checks that the name is gone.
     const erasure = system.model.beginErasure(name)
     const request = { account: byId ? toCredentialId(name) : name, reason: 'left the company' }
     const { status, body } = await system.call(instance, 'POST', '/v1/erasures', request, { Prefer: 'respond-async' })

@@ -180,7 +180,7 @@ export class ErasureSync {
     }
   }
 
-  /** A stopped instance counts too, because it may have started since the last poll. */
+  /** True if no other instance has ever used the ledger. An instance last seen as stopped may have restarted and erased data since. */
   private get isOnlyInstance(): boolean {
     return new Set(this.coverage.runs.map(({ instance }) => instance)).size <= 1
   }

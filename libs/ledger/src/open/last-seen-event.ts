@@ -35,7 +35,8 @@ export const readLastSeenEvent = (dataDir: string): EventReference | undefined =
  */
 export const pauseRetentionIfRestored = async (opened: OpenedStore, dataDir: string): Promise<void> => {
   const { store } = opened
-  // The last event is the better evidence, because a lost report alone loses no hold. SQLite rewrites that event in place, though.
+  // Prefer the last event that this instance saw, because a coverage report can be lost without any legal hold being lost. On SQLite, use
+  // the report, because an erasure changes events in place, which would look like a loss.
   const lastSeen = store.engine === 'eventstoredb' ? readLastSeenEvent(dataDir) : undefined
   const lossId = await (lastSeen ? findLostEvent(opened, lastSeen) : findLostReport(store, dataDir))
   if (lossId !== undefined && !(await wasRestoredSinceLastRun(store, dataDir))) {
@@ -72,7 +73,7 @@ const findLostReport = async (log: EventLog, dataDir: string): Promise<string | 
     return undefined
   }
   const mark = await readLastRestoreMark(log)
-  // A report from a clock that was ahead cannot be ordered by time.
+  // If the report is dated in the future, its clock was wrong. Use the log's order to tell whether the restore came after it.
   const isMarkNewer = mark && (until > Date.now() ? !reader.hasReportAfter(mark.position) : Date.parse(mark.restoredAt) >= until)
   return isMarkNewer ? undefined : `report ${id} ${until}`
 }

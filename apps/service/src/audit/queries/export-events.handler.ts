@@ -223,7 +223,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     return request
   }
 
-  /** A client can also begin an export at an older checkpoint, so the latest such request takes precedence over the first request. */
+  /**
+   * Returns when the download that is being resumed began. That is the time of `firstRequest`, unless a client later started a new download
+   * at the same tree size. The latest of those downloads is then assumed.
+   */
   private async findStartOfDownload(firstRequest: RecordedEvent, treeSize: number): Promise<string> {
     let start = firstRequest
     for await (const entry of this.store.readStream(accessLogStream, { from: firstRequest.revision })) {

@@ -26,9 +26,12 @@ const readIntervalMs = 15_000
 const setupGraceMs = 10_000
 /** Traffic is steady if it has lasted this long without a pause as long as the vendor's delay. */
 const steadyTrafficMs = 600_000
-/** Under steady traffic, only a callback this long after a change proves a URL. The vendor's delay is approximate, so this adds a margin. */
+/**
+ * After a URL change, the vendor keeps calling the old URL for about `configDelayMs`. Under steady traffic, a callback shows that the new
+ * URL reaches this service only if it arrives after that delay and a margin.
+ */
 const urlProofDelayMs = configDelayMs + 60_000
-/** A URL that has seen callbacks, but has no proof yet, is an outage after a silence of this length. */
+/** If callbacks stop for this long before a new URL is known to reach this service, the URL counts as wrong. */
 const maxUnprovenSilenceMs = 60_000
 
 const toSteadyTrafficProof = (faultId: string): string => toProof('steady-traffic', faultId)
@@ -49,7 +52,7 @@ export class ConfigWatch {
   private correctSince = new Map<ArrivalPart, number>()
   private attemptedAt = -Infinity
   private readAt = -Infinity
-  /** As of the previous read. */
+  /** The time of the latest callback that had arrived when the vendor's configuration was last read. */
   private lastCallbackAt = -Infinity
   private lastPauseAt = Infinity
   private reading: Promise<void> | undefined
