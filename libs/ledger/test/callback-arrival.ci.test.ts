@@ -30,10 +30,13 @@ const simulate = ({ config = correctConfig, isShared = false } = {}) => {
   const store = { ...createMemoryStore(), ...(isShared && { syncRewrites: async () => -1n }) }
   const epoch = Date.now()
   const now = () => Date.now()
-  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0, lastLossAt: -Infinity }
+  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0, lastLossAt: -Infinity, requestMs: 0, responseMs: 0 }
   const send = async () => {
     outside.probes += 1
-    return outside.isProxyUp ? undefined : 'ECONNREFUSED'
+    await travel(outside.requestMs)
+    const { isProxyUp } = outside
+    await travel(outside.responseMs)
+    return isProxyUp ? undefined : 'ECONNREFUSED'
   }
   const losses = { findOutages: async () => [], summarize: () => ({ lastLossAt: outside.lastLossAt, lastRecordedAt: -Infinity }) }
 
@@ -76,6 +79,7 @@ const simulate = ({ config = correctConfig, isShared = false } = {}) => {
 }
 
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000)
+const travel = async (ms: number) => ms > 0 && new Promise((resolve) => setTimeout(resolve, ms))
 
 it('records no gap in a healthy week with quiet nights and single failed probes', async () => {
   const { start, outside } = simulate()
@@ -110,6 +114,25 @@ describe('the probe', () => {
     expect(instance.listGaps()).toEqual([['not-arriving', between(60, 120 + offset), between(300 + offset, 316 + offset)]])
     const records = (await Array.fromAsync(store.readStream('coverage'))).filter(({ type }) => type === 'GapObserved')
     expect(new Set(records.map(({ data }) => data.cause))).toEqual(new Set(['rejecting']))
+  })
+
+  it('covers the whole outage if it begins during a slow response and ends during a slow request', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    outside.responseMs = 5_000
+    await pass(62)
+    expect(outside.probes).toBe(1)
+    Object.assign(outside, { isProxyUp: false, requestMs: 5_000, responseMs: 0 })
+    let brokenFor = 0
+    for (; outside.probes < 4; brokenFor += 1) {
+      await pass(1)
+    }
+    await pass(2)
+    outside.isProxyUp = true
+    await pass(10)
+
+    const repairedAt = 64 + brokenFor
+    expect(instance.listGaps()).toEqual([['not-arriving', between(60, 62), between(repairedAt, repairedAt + 5)]])
   })
 
   it('finds the first outage of a service that has never been quiet', async () => {

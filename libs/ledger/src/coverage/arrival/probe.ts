@@ -34,7 +34,7 @@ export class Probe {
   }
 
   async sendIfDue(signal: AbortSignal): Promise<void> {
-    const { notes, send, now, logger } = this.deps
+    const { coverage, notes, send, now, logger } = this.deps
     if (!this.isDue) {
       return
     }
@@ -45,7 +45,9 @@ export class Probe {
     }
     if (reason === undefined) {
       notes.noteProof(this.proof)
-      notes.noteEvidence('path', now())
+      // The path worked at some moment between the request and the response. Use the bound that cannot shorten a gap.
+      const endsOutage = coverage.openOutages.some(({ part }) => part === 'path')
+      notes.noteEvidence('path', endsOutage ? now() : this.attemptedAt)
     } else if (reason !== this.lastFailureReason) {
       logger.warn({ reason }, `A test callback to PUBLIC_URL did not arrive (${reason}). Run: room-ledger doctor --callback`)
     }
