@@ -23,10 +23,10 @@ withRequiredPrograms(['chromium'], 'a room with a long history', () => {
     })
 
     const table = (name: string) => page.getByRole('table', { name })
-    /** Calls `move` to scroll until the given row is rendered. */
+    /** Calls `move` to scroll until the given row or a later one is rendered. A busy browser can skip rows between two frames. */
     const scrollToRow = async (row: number, move: () => Promise<void>): Promise<void> => {
-      const targetRow = table('History').locator(`[aria-rowindex="${row}"]`)
-      while ((await targetRow.count()) === 0) {
+      const lastRow = table('History').locator('[aria-rowindex]').last()
+      while (Number(await lastRow.getAttribute('aria-rowindex')) < row) {
         await move()
       }
     }

@@ -38,6 +38,8 @@ withRequiredPrograms(['nginx'], 'an outage behind nginx, in which no room change
     const healthyProxy = await startProxy()
     await waitForMetric(/^live_callbacks_total\{result="test"\} [2-9]/m)
 
+    // The service's clock keeps running between the ticks of the fake one, so it can be a few milliseconds ahead.
+    vi.setSystemTime(Date.now() + 1_000)
     await healthyProxy.stop()
     const brokenAt = Date.now()
     const brokenProxy = fault === 'an expired certificate' ? await startProxy(expired) : undefined
