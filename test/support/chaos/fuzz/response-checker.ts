@@ -91,7 +91,7 @@ export const createResponseChecker = (secrets: readonly string[]) => {
       let unknownClaims = 0
       for (const { id, stream, type, data, metadata } of log) {
         // Skip the service's own streams, such as access records, checkpoints, consumer positions, and coverage.
-        if (/^(audit|feedConsumer|(coverage|instances|drift|ledger|writeCheck)$)/.test(stream)) {
+        if (/^(audit|feedConsumer|(apiKeyChanges|coverage|instances|drift|ledger|writeCheck)$)/.test(stream)) {
           continue
         }
         const body = metadata['callback'] as { readonly body: string; readonly command: string } | undefined
