@@ -47,8 +47,8 @@ const setUp = () => {
   const now = () => new Date().toISOString()
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
-  let admission: CallPermitResult = { permit: { take: async () => 'go', release: () => undefined } }
-  const live = { admit: async () => admission } as unknown as LiveEngineClient
+  let reservation: CallPermitResult = { permit: { take: async () => 'go', release: () => undefined } }
+  const live = { admit: async () => reservation } as unknown as LiveEngineClient
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
     isUnavailable = failurePoint === 'before the outcome'
@@ -70,7 +70,7 @@ const setUp = () => {
     calls,
     unrecorded,
     store,
-    refuse: (refused: 'busy' | 'away'): void => void (admission = { refused, retryAfterMs: 2500 }),
+    refuse: (refused: 'busy' | 'away'): void => void (reservation = { refused, retryAfterMs: 2500 }),
     setUnavailable: (value: boolean): void => void (isUnavailable = value),
     loseStore: (when: typeof failurePoint): void => void (failurePoint = when),
   }

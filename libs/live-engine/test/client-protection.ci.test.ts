@@ -96,8 +96,8 @@ describe('the client, when the vendor is unreachable', () => {
     expect(vendor.calls).toHaveLength(breakerFailureThreshold)
 
     recover()
-    const admission = await live.admit('createRoom')
-    await new Promise((resolve) => setTimeout(resolve, admission.refused ? Math.ceil(admission.retryAfterMs) + 5 : 0))
+    const reservation = await live.admit('createRoom')
+    await new Promise((resolve) => setTimeout(resolve, reservation.refused ? Math.ceil(reservation.retryAfterMs) + 5 : 0))
     const results = await Promise.all(times(20, () => destroy(live)))
     const [probe, ...writes] = vendor.calls.slice(breakerFailureThreshold).map(({ command }) => command)
     expect(probe).toBe('get_room_info')

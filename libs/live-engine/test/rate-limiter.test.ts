@@ -73,15 +73,15 @@ describe('the rate limiter', () => {
 
   it('immediately rejects a call that would wait too long, and says when to retry', async () => {
     const limiter = createRateLimiter(10, maxWaitMs, neverAborted)
-    const admissions = Array.from({ length: 30 }, () => limiter.reserve(false))
-    const retryDelays = admissions.flatMap((admission) => (admission.permit ? [] : [admission.retryAfterMs]))
+    const reservations = Array.from({ length: 30 }, () => limiter.reserve(false))
+    const retryDelays = reservations.flatMap((reservation) => (reservation.permit ? [] : [reservation.retryAfterMs]))
     expect(retryDelays).toHaveLength(10)
     for (const ms of retryDelays) {
       expect(ms).toBeGreaterThan(maxWaitMs)
     }
     // A released slot becomes available to the next caller, and releasing a permit twice frees only one slot.
-    admissions[0]!.permit!.release()
-    admissions[0]!.permit!.release()
+    reservations[0]!.permit!.release()
+    reservations[0]!.permit!.release()
     expect(limiter.reserve(false).permit).toBeDefined()
     expect(limiter.reserve(false).permit).toBeUndefined()
   })

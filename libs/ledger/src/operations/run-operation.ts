@@ -120,11 +120,11 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     if (claim && (await mayOperationBeRemoved(store, claim))) {
       return { refused: (await claimIdempotencyKey(store, now, command)) ? 'operation-removed' : 'idempotency-key-reused' }
     }
-    const admission = await live.admit(rateLimitedApis[request.kind])
-    if (!admission.permit) {
-      return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
+    const reservation = await live.admit(rateLimitedApis[request.kind])
+    if (!reservation.permit) {
+      return { refused: 'by-vendor', failure: { outcome: 'held', cause: reservation.refused, retryAfterMs: reservation.retryAfterMs } }
     }
-    return recordAndCall(command, request, admission.permit).finally(admission.permit.release)
+    return recordAndCall(command, request, reservation.permit).finally(reservation.permit.release)
   }
 
   const waitForCompletion = async (started: Operation, deadline: number): Promise<Operation> => {

@@ -177,12 +177,12 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     if (breaker.claimProbe()) {
       await withTimeout(maxProbeMs, () => probe(), { fallback: undefined })
     }
-    const admission: CallPermitResult =
+    const reservation: CallPermitResult =
       breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }
-    if (admission.refused) {
-      settings.onNotSent?.(command, admission.refused)
+    if (reservation.refused) {
+      settings.onNotSent?.(command, reservation.refused)
     }
-    return admission
+    return reservation
   }
   /** Waits for the retry delay and then for the rate limiter. Returns false if the call cannot be retried. */
   const waitToRetry = async (command: string, waitMs: number, remainingMs: number, { isRead, background = false }: CallOptions) => {
@@ -218,11 +218,11 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     admit,
     /** Calls one vendor API. Failures that are safe to retry are retried until the deadline. */
     call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
-      const admission = options.permit ? { permit: options.permit } : await admit(command, options.background)
-      if (!admission.permit) {
-        return { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs }
+      const reservation = options.permit ? { permit: options.permit } : await admit(command, options.background)
+      if (!reservation.permit) {
+        return { outcome: 'held', cause: reservation.refused, retryAfterMs: reservation.retryAfterMs }
       }
-      const permitOutcome = await admission.permit.take()
+      const permitOutcome = await reservation.permit.take()
       if (permitOutcome === 'cut') {
         return { outcome: 'unknown', cause: 'shutdown' }
       }
