@@ -1,7 +1,7 @@
 import { toRfc3339, toUnixMs } from '#live-engine'
 import { addMilliseconds, buildRoomTimeline, earlySeatToleranceMs, getRoomIdOfStream, isFact, isPlausibleTime, summarizeFact } from '#room'
 import type { EventLog } from '#store'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { getRetentionCutoff } from '../retention/expired-data.js'
 import { RetentionCutoffTracker } from '../retention/retention-cutoff.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
@@ -46,14 +46,14 @@ export class ExpiryCheck {
     if (expired.length === 0) {
       return expired
     }
-    const coverage = await HoldCoverage.load(this.#deps.store)
+    const holdMatcher = await HoldMatcher.load(this.#deps.store)
     if (roomId === undefined) {
-      const holdIds = await Array.fromAsync(expired, (candidate) => coverage.findForEvent(toUnstoredEvent(candidate)))
+      const holdIds = await Array.fromAsync(expired, (candidate) => holdMatcher.findForEvent(toUnstoredEvent(candidate)))
       return expired.filter((_, index) => holdIds[index]!.length === 0)
     }
     const names = candidates.map(toUnstoredEvent).flatMap(listNamedAccounts)
-    const namesHeldAccount = coverage.holds.some(({ account }) => account && names.some((name) => isAccountOrItsBot(name, account)))
-    return namesHeldAccount || (await coverage.findForRoom(roomId)).length > 0 ? [] : expired
+    const namesHeldAccount = holdMatcher.holds.some(({ account }) => account && names.some((name) => isAccountOrItsBot(name, account)))
+    return namesHeldAccount || (await holdMatcher.findForRoom(roomId)).length > 0 ? [] : expired
   }
 
   async #selectOld(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {

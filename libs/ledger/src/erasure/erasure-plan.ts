@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
 import { merkleTreeStreams } from '../common/streams.js'
@@ -45,7 +45,7 @@ export interface ErasurePlan extends ErasureCounts {
   /** The number of active rooms whose current text would change. */
   readonly activeRoomsChanged: number
   /** The holds that were checked. */
-  readonly coverage: HoldCoverage
+  readonly holdMatcher: HoldMatcher
   /** The streams that would be renamed, each with its last revision before it was analyzed. */
   readonly renamedStreams: ReadonlyMap<string, number | undefined>
   readonly scan: AccountScan
@@ -57,7 +57,7 @@ type PlanSubject = ErasureSubject & ScanSubject & { readonly alias?: string }
 interface PlanOptions {
   readonly earlierScan?: AccountScan
   /** Default: the active holds. */
-  readonly coverage?: HoldCoverage
+  readonly holdMatcher?: HoldMatcher
   /** Called with each event that would change. */
   readonly onEvent?: (event: RecordedEvent) => void
 }
@@ -102,7 +102,7 @@ export class ErasurePlanner {
   async plan(subject: PlanSubject, options: PlanOptions = {}): Promise<ErasurePlan> {
     const { account, mentions: policy = getDefaultMentionPolicy(account), erasureId = '', alias = placeholderAlias } = subject
     const scan = await this.scan(subject, options.earlierScan)
-    const coverage = options.coverage ?? (await HoldCoverage.load(this.#store))
+    const holdMatcher = options.holdMatcher ?? (await HoldMatcher.load(this.#store))
     const mentionItems: Mention[] = []
     let mentionCount = 0
     const onMention = (mention: Mention): void => {
@@ -149,7 +149,7 @@ export class ErasurePlanner {
         for (const event of isAuditedStream(merkleTreeStreams, stream) ? changed : []) {
           events += 1
           options.onEvent?.(event)
-          for (const holdId of await coverage.findForEvent(event)) {
+          for (const holdId of await holdMatcher.findForEvent(event)) {
             holdIds.add(holdId)
             heldRoomIds.add(roomId)
           }
@@ -174,7 +174,7 @@ export class ErasurePlanner {
       holdIds: [...holdIds],
       heldRoomIds: [...heldRoomIds].filter((roomId) => roomId !== undefined),
       activeRoomsChanged,
-      coverage,
+      holdMatcher,
       renamedStreams,
       scan,
     }
@@ -182,20 +182,20 @@ export class ErasurePlanner {
 
   /** Plans again if the holds have changed, if a room names the account in a new event, or if a room that would be renamed has one. */
   async refresh(subject: ErasureSubject, plan: ErasurePlan): Promise<ErasurePlan> {
-    const coverage = await HoldCoverage.load(this.#store)
-    let isCurrent = isDeepStrictEqual(coverage.holds, plan.coverage.holds)
+    const holdMatcher = await HoldMatcher.load(this.#store)
+    let isCurrent = isDeepStrictEqual(holdMatcher.holds, plan.holdMatcher.holds)
     const newMatches = await this.scan(subject, createEmptyScan(plan.scan.position))
     isCurrent &&= !newMatches.streams.values().some((stream) => getRoomIdOfStream(stream) !== undefined)
     for (const [stream, revision] of plan.renamedStreams) {
       isCurrent &&= (await readLastVisibleEvent(this.#store, stream))?.revision === revision
     }
-    return isCurrent ? plan : this.plan(subject, { earlierScan: plan.scan, coverage })
+    return isCurrent ? plan : this.plan(subject, { earlierScan: plan.scan, holdMatcher })
   }
 
   /** Returns the current IDs of the events that an erasure of the account would change. */
   async listEventIds(account: string): Promise<ReadonlySet<string>> {
     const eventIds = new Set<string>()
-    await this.plan({ account }, { coverage: new HoldCoverage(this.#store, []), onEvent: ({ id }) => eventIds.add(id) })
+    await this.plan({ account }, { holdMatcher: new HoldMatcher(this.#store, []), onEvent: ({ id }) => eventIds.add(id) })
     return eventIds
   }
 
@@ -206,7 +206,7 @@ export class ErasurePlanner {
     }
     const replaceAccount = createWordReplacer(erasure.account, erasure.alias)
     const subjects = roomId === undefined ? [{ account, scope }] : [{ roomId }, { roomId: replaceAccount(roomId).text }]
-    const coverage = new HoldCoverage(
+    const holdMatcher = new HoldMatcher(
       this.#store,
       subjects.map((subject) => ({ holdId: 'requested', ...subject })),
     )
@@ -215,7 +215,7 @@ export class ErasurePlanner {
     for (const stream of Array.from(earlierScan.streams)) {
       earlierScan.streams.add(renameStream(stream, (id) => replaceAccount(id).text))
     }
-    return (await this.plan(erasure, { earlierScan, coverage })).holdIds.length > 0
+    return (await this.plan(erasure, { earlierScan, holdMatcher })).holdIds.length > 0
   }
 
   #throwIfStopping(): void {

@@ -5,7 +5,7 @@ import { getRoomIdOfStream, toOnAirStreamName, toRoomStreamName, selectFactTypes
 import type { EventLog } from '#store'
 import { toBotAccount } from '../stored-events/named-accounts.js'
 import { readLastVisibleEvent, toPages } from '../stored-events/stream-pages.js'
-import { HoldCoverage } from './hold-coverage.js'
+import { HoldMatcher } from './hold-matcher.js'
 import type { LegalHoldSubject } from './hold-records.js'
 import { readLifeLookup, RoomHolds } from './room-holds.js'
 
@@ -37,7 +37,7 @@ const describeEmptyHold = ({ roomId, account }: LegalHoldSubject): string => {
   return `The hold matches no room yet. ${hint}`
 }
 
-/** Counts what holds cover, for display. It uses the indexes, whereas `HoldCoverage` enforces holds from the events themselves. */
+/** Counts what holds cover, for display. It uses the indexes, whereas `HoldMatcher` enforces holds from the events themselves. */
 export class HoldMeasurer {
   readonly #deps: HoldMeasurerDeps
 
@@ -96,13 +96,13 @@ export class HoldMeasurer {
   async #selectWithoutCallbacks(holds: readonly LegalHoldSubject[]): Promise<ReadonlySet<LegalHoldSubject>> {
     const { log, readEvents } = this.#deps
     const unmatched = new Set(holds)
-    const coverage = new HoldCoverage(
+    const holdMatcher = new HoldMatcher(
       log,
       holds.map((hold, index) => ({ ...hold, holdId: String(index) })),
     )
     let searched = 0
     for await (const page of holds.length === 0 ? [] : toPages(readEvents({ types: ['CallbackKept', 'CallbackQuarantined'] }))) {
-      const indexes = await Array.fromAsync(page, (event) => coverage.findForEvent(event))
+      const indexes = await Array.fromAsync(page, (event) => holdMatcher.findForEvent(event))
       indexes.flat().forEach((index) => unmatched.delete(holds[Number(index)]!))
       searched += page.length
       if (unmatched.size === 0 || searched >= maxSearchedCallbacks) {

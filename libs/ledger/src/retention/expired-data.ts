@@ -21,7 +21,7 @@ import {
   type RoomState,
 } from '#room'
 import { type EventLog, type RecordedEvent } from '#store'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import type { ExpiredEvents, RoomExpiry } from '../rewrite/journal-entries.js'
 import { callbackStreams, expiredRoomStreamPrefix, isStoredCallbackStream } from '../common/streams.js'
 import { isForeignStream, readLastVisibleEvent, readStoredEvents, toOutline } from '../stored-events/stream-pages.js'
@@ -143,10 +143,10 @@ export const planRoomExpiry = async (
 export const withoutHeldData = async (
   expiry: RoomExpiry,
   cutoff: string,
-  coverage: HoldCoverage,
+  holdMatcher: HoldMatcher,
   planBefore: (cutoff: string) => Promise<RoomExpiry | undefined>,
 ): Promise<RoomExpiry | undefined> => {
-  const { holdIds, heldSince } = await coverage.loadRoom(expiry.roomId)
+  const { holdIds, heldSince } = await holdMatcher.loadRoom(expiry.roomId)
   if (holdIds.length === 0) {
     return expiry
   }
@@ -206,7 +206,7 @@ export async function* readExpiredCallbacks(
   cutoff: string,
   readOldEvents = createOldEventScanner(log),
 ): AsyncGenerator<RecordedEvent> {
-  const coverage = await HoldCoverage.load(log)
+  const holdMatcher = await HoldMatcher.load(log)
   const isKnownByStream = new Map<string, boolean>()
   const types = ['CallbackKept', 'CallbackQuarantined', 'CallbackReplayed', ...onAirEventTypes]
   for await (const event of readOldEvents({ types, to: cutoff })) {
@@ -215,7 +215,7 @@ export async function* readExpiredCallbacks(
       isKnownByStream.set(stream, await hasFact(log, parseOnAirStreamName(stream)))
     }
     const expiresByAge = isStoredCallbackStream(stream) || isKnownByStream.get(stream) === false
-    if (expiresByAge && foreign === undefined && (await coverage.findForEvent(event)).length === 0) {
+    if (expiresByAge && foreign === undefined && (await holdMatcher.findForEvent(event)).length === 0) {
       yield event
     }
   }

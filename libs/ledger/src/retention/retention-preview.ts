@@ -1,5 +1,5 @@
 import type { EventLog } from '#store'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import {
   countExpiredEvents,
   createOldEventScanner,
@@ -26,7 +26,7 @@ export interface RetentionPreview {
  */
 export const previewRetention = async (log: EventLog, cutoff: string, signal: AbortSignal): Promise<RetentionPreview> => {
   const preview: RetentionPreview = { rooms: { count: 0, events: 0 }, lives: { count: 0, events: 0 }, callbacks: 0, heldRooms: 0 }
-  const coverage = await HoldCoverage.load(log)
+  const holdMatcher = await HoldMatcher.load(log)
   const readOldEvents = createOldEventScanner(log, signal)
   for await (const roomId of findRooms(readOldEvents, [selectOldLifeEnds(cutoff)])) {
     const plan = (before: string): ReturnType<typeof planRoomExpiry> => planRoomExpiry(log, { roomId, cutoff: before })
@@ -34,7 +34,7 @@ export const previewRetention = async (log: EventLog, cutoff: string, signal: Ab
     if (!expiry) {
       continue
     }
-    const unheld = await withoutHeldData(expiry, cutoff, coverage, plan)
+    const unheld = await withoutHeldData(expiry, cutoff, holdMatcher, plan)
     const events = countExpiredEvents(unheld?.streams ?? [])
     const totals = expiry.isWholeRoom ? preview.rooms : preview.lives
     totals.count += expiry.isWholeRoom ? Number(unheld === expiry) : (unheld?.lives ?? 0)

@@ -3,7 +3,7 @@ import { KeyedMutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { livesEmptiedEventType, roomStreamPrefix } from '#room'
 import { isSharedStore, pauseFor } from '#store'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { isRefusal } from '../common/refusal.js'
 import type { BatchType, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
 import { expiredRoomStreamPrefix } from '../common/streams.js'
@@ -166,13 +166,13 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
 
   /** The candidates come from an index, which may lag and ignores open operations, so each room is checked against its stream. */
   const emptyRooms = async (candidates: readonly string[], cutoff: string, { wholeRooms = false } = {}): Promise<void> => {
-    const coverage = await HoldCoverage.load(store)
+    const holdMatcher = await HoldMatcher.load(store)
     const rooms: RoomExpiry[] = []
     for (const roomId of new Set(candidates)) {
       const plan = (before: string): Promise<RoomExpiry | undefined> => runLogTask('planRoomExpiry', { roomId, cutoff: before })
       const expiry = stopping.signal.aborted ? undefined : await plan(cutoff)
       const isInScope = expiry?.isWholeRoom === wholeRooms && (scope === 'all' || expiry.lives === 0)
-      const room = isInScope && (await withoutHeldData(expiry, cutoff, coverage, plan))
+      const room = isInScope && (await withoutHeldData(expiry, cutoff, holdMatcher, plan))
       if (room) {
         rooms.push(room)
       }

@@ -4,7 +4,7 @@ import { getRoomIdOfStream } from '#room'
 import { StoreUnavailableError, type EventReplacement, type EventStore, type RecordedEvent } from '#store'
 import type { EnvelopeContext } from '../common/envelope.js'
 import { markRoomMoved } from '../common/history-marks.js'
-import { HoldCoverage } from '../legal-holds/hold-coverage.js'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { RoomHolds } from '../legal-holds/room-holds.js'
 import { expiredRoomStreamPrefix, merkleTreeStreams } from '../common/streams.js'
 import { ErasureJournal } from './erasure-journal.js'
@@ -201,12 +201,12 @@ export class RewriteJob {
   }
 
   async #withoutHeldEvents(page: Replacements): Promise<Replacements> {
-    const coverage = await HoldCoverage.load(this.#deps.store)
+    const holdMatcher = await HoldMatcher.load(this.#deps.store)
     const allowed: EventReplacement[] = []
     for (const replacement of page) {
       const roomId = getRoomIdOfStream(replacement.before.stream)
-      const room = roomId === undefined ? undefined : (this.#startedRooms.get(roomId) ?? (await coverage.loadRoom(roomId)))
-      const holdIds = room ? room.findForReplacement(replacement) : await coverage.findForEvent(replacement.before)
+      const room = roomId === undefined ? undefined : (this.#startedRooms.get(roomId) ?? (await holdMatcher.loadRoom(roomId)))
+      const holdIds = room ? room.findForReplacement(replacement) : await holdMatcher.findForEvent(replacement.before)
       holdIds.forEach((holdId) => this.holdIds.add(holdId))
       if (holdIds.length > 0) {
         continue

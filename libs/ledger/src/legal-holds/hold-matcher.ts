@@ -12,7 +12,7 @@ import { RoomHolds, selectByNamedAccounts, type ActiveHold } from './room-holds.
  * Decides which holds cover an event. It caches what it reads, so use a new instance for each decision that must be current. The methods
  * return hold IDs, and can throw StoreUnavailableError.
  */
-export class HoldCoverage {
+export class HoldMatcher {
   readonly #log: EventLog
   // The option `max` would allocate all entries in advance, and an erasure creates an instance for every batch.
   readonly #holdsByRoom = new LRUCache<string, RoomHolds>({ maxSize: 10_000, sizeCalculation: () => 1 })
@@ -25,9 +25,9 @@ export class HoldCoverage {
   }
 
   /** Loads the holds that are active now. */
-  static async load(log: EventLog): Promise<HoldCoverage> {
+  static async load(log: EventLog): Promise<HoldMatcher> {
     const activeHolds = (await readLegalHolds(log)).filter(({ releasedAt }) => releasedAt === null)
-    return new HoldCoverage(log, activeHolds)
+    return new HoldMatcher(log, activeHolds)
   }
 
   async findForEvent(event: RecordedEvent): Promise<readonly string[]> {
