@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { callbackCommands, type CallbackConfig } from '#live-engine'
 import { silentLogger as logger } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { CallbackArrival, Coverage, RunTracker } from '../src/coverage/index.js'
+import { CallbackArrival, Coverage, findConfigFaults, RunTracker } from '../src/coverage/index.js'
 
 const publicUrl = 'https://ledger.test'
 const requirements = { publicUrl, callbackPathSecret: undefined, callbackTokens: ['token'], callbackKeep: ['Live.NeverEnabled'] }
@@ -209,6 +209,17 @@ describe("the vendor's configuration", () => {
     await instance.receiveFor(120)
     await pass(60)
     expect(instance.listGaps()).toEqual([['not-arriving', between(600, 720), Infinity]])
+  })
+
+  it('saves the proof of a mirror at once, because doctor reads it from the instance file', async () => {
+    const { tracker, receive } = await simulate({ config: mirrorConfig }).start()
+    const savedProofs = []
+    vi.mocked(tracker.save).mockImplementation(async () => void savedProofs.push(tracker.arrival.state.proofs))
+    await pass(2)
+    receive()
+    await pass(2)
+
+    expect(savedProofs).toEqual([expect.arrayContaining([findConfigFaults(mirrorConfig, requirements)[0].id])])
   })
 
   it('is no gap for a mirror, even after quiet periods and restarts, until the URL changes again', async () => {

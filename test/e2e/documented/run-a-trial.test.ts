@@ -115,6 +115,8 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
       .toMatchObject({ state: 'other-address', isOutage: false })
     expect((await call('/v1/callbacks')).body.outage).toBeFalsy()
     expect((await call('/v1/coverage')).body.items.filter(({ cause }) => cause !== 'not-running')).toEqual([])
+    // The service saves its conclusion in the background.
+    await expect.poll(async () => (await runDoctor()).stdout).toContain('as through a mirror')
     expect((await runDoctor()).stdout).not.toMatch(/^fix/m)
     expect((await vendor.getCallbackConfig()).config).toEqual(config)
   }, 180_000)

@@ -90,7 +90,13 @@ export class CallbackArrival {
 
   /** Reads the vendor's configuration now. */
   async readConfig(): Promise<void> {
+    const { tracker } = this.deps
+    const proofCount = tracker.arrival.state.proofs.length
     await this.config.read()
+    // `doctor` reads proofs from the instance file. Without the proof of a mirror, it advises replacing the vendor's URL.
+    if (this.isRunning && tracker.arrival.state.proofs.length > proofCount) {
+      void tracker.save()
+    }
     void this.check()
   }
 
