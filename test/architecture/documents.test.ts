@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
+import { callbackCommands } from '#live-engine'
+import { factTypes, getFactRank } from '#room'
 
 it('docs/README.md lists every document', async () => {
   const indexPage = await readFile('docs/README.md', 'utf8')
@@ -77,4 +79,22 @@ it('the documentation mentions only API routes that exist', async () => {
   const calls = texts.flatMap((text) => [...text.matchAll(/\/v1\/[\w/{}$.:-]*[\w}]/g)].map(([call]) => call))
   expect(calls.length).toBeGreaterThan(50)
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
+})
+
+it('docs/warehouse-views.sql selects every type of fact, and ranks it as the ledger does', async () => {
+  const sql = await readFile('docs/warehouse-views.sql', 'utf8')
+  const [, typeList] = /WHERE type IN \((.+?)\)/s.exec(sql)
+  const [, cases, defaultRank] = /CASE fact (.+?) ELSE (\d+) END/s.exec(sql)
+  const ranks = Object.fromEntries([...cases.matchAll(/WHEN '(\w+)' THEN (\d+)/g)].map(([, type, rank]) => [type, rank]))
+  const types = [...typeList.matchAll(/room-ledger\.(\w+)/g)].map(([, type]) => type)
+
+  expect(new Map(types.map((type) => [type, Number(ranks[type] ?? defaultRank)]))).toEqual(
+    new Map(factTypes.map((type) => [type, getFactRank(type)])),
+  )
+})
+
+it('docs/how-to/go-to-production.md names every room callback that an operator must enable', async () => {
+  const [, section] = (await readFile('docs/how-to/go-to-production.md', 'utf8')).split('## Connect the vendor manually')
+  const names = Object.values(callbackCommands).map((command) => command.replace('Live.CallbackAfter', ''))
+  expect(names.filter((name) => !section.includes(`\`${name}\``))).toEqual([])
 })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
-import { getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
+import { factTypes, getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
 import { toHistoryEntry, metadataSet } from '../../../room/test/fixtures.js'
 import { arbitraryLedgers } from '../../../room/test/ledgers.js'
 import { createHistoryFact } from './history.js'
@@ -62,4 +62,9 @@ it('emits room history entries whose values match getReportedValues for each fac
     }),
     { numRuns: scaleCaseCount(100) },
   )
+})
+
+it('generates every type of fact in libs/room/test/ledgers.ts, so that the tests above cover a new one', () => {
+  const facts = fc.sample(arbitraryLedgers, { seed: 1, numRuns: 200 }).flat()
+  expect(new Set(facts.map(({ type }) => type))).toEqual(new Set(factTypes))
 })
