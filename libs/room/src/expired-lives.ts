@@ -6,7 +6,7 @@ import { groupByRoomLife, type RoomLifeSpan } from './as-of.js'
 import { getInitialLifecycle, type EmptiedEventData } from './emptied-lives.js'
 import type { RecordedFact, RoomEvent } from './events.js'
 import { isFact } from './fact-types.js'
-import { getOperationId, isOperationOpen, isRequestOrOutcome } from './operations.js'
+import { buildOperations, getOperationId, isOperationOpen, isRequestOrOutcome } from './operations.js'
 import { extractReviews } from './reviews.js'
 import { foldRoom } from './room.js'
 import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } from './timeline.js'
@@ -51,12 +51,19 @@ export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: strin
   const eventIds = new Set(expiredFacts.map(({ id }) => id))
 
   const operationIdsInUse = new Set(remainingFacts.map(getOperationId))
+  // A check in a later broadcast can confirm an operation only because the operation's own broadcast has ended. Such an operation expires
+  // with its broadcast. Without those facts, it would become open again, or count as not carried out.
+  const operationsWithoutExpiredFacts = buildOperations(events.filter(({ id }) => !eventIds.has(id)))
+  const stillConfirmedIds = new Set(
+    operationsWithoutExpiredFacts.flatMap(({ operationId, confirmation }) => (confirmation ? [operationId] : [])),
+  )
   const expiredOperations = room.operations.filter((operation) => {
     const { operationId, requestedAt, confirmation } = operation
+    const isOld = requestedAt < cutoff && requestedAt < nextLifeStart
     if (confirmation) {
-      return eventIds.has(confirmation.eventId)
+      return eventIds.has(confirmation.eventId) || (isOld && !stillConfirmedIds.has(operationId))
     }
-    return !isOperationOpen(operation) && !operationIdsInUse.has(operationId) && requestedAt < cutoff && requestedAt < nextLifeStart
+    return !isOperationOpen(operation) && !operationIdsInUse.has(operationId) && isOld
   })
   const expiredOperationIds = new Set<string | undefined>(expiredOperations.map(({ operationId }) => operationId))
   // A single pass is enough, because a review always comes later in the stream than the event that it refers to.

@@ -15,7 +15,7 @@ import {
   type RoomEvent,
   type RoomState,
 } from '../src/index.js'
-import { at, created, destroyed, summarizeFact, updated } from './fixtures.js'
+import { accepted, at, created, destroyed, observed, recorded, requested, summarizeFact, updated } from './fixtures.js'
 import { arbitraryLongRooms } from './recorded-rooms.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
@@ -52,6 +52,25 @@ describe('removing the expired broadcasts of a room', () => {
       }),
       { numRuns: scaleCaseCount(1_000) },
     )
+  })
+
+  it.each([
+    ['removes an operation that counts as confirmed only because its broadcast ended', 'carla', []],
+    ['keeps an operation whose result a check saw in a remaining broadcast', 'ben', ['confirmed']],
+  ])('%s', (_title, owner, statuses) => {
+    const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(40_000), operationId: 'op' } as const
+    const events = [
+      created('anna').at(0),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 5_000),
+      accepted('op', 5_100),
+      destroyed().at(10_000),
+      // The create callback of the next broadcast was lost.
+      recorded(observed(true, owner), check),
+    ]
+    const listStatuses = (stream) => foldRoom(stream).operations.map(({ status }) => status)
+
+    expect(listStatuses(events)).toEqual(['confirmed'])
+    expect(listStatuses(emptyLives(events, at(20_000)))).toEqual(statuses)
   })
 
   it('does not start a new broadcast for a late change that is dated between a removed broadcast and the next one', () => {
