@@ -51,19 +51,22 @@ export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: strin
   const eventIds = new Set(expiredFacts.map(({ id }) => id))
 
   const operationIdsInUse = new Set(remainingFacts.map(getOperationId))
-  // A check in a later broadcast can confirm an operation only because the operation's own broadcast has ended. Such an operation expires
-  // with its broadcast. Without those facts, it would become open again, or count as not carried out.
   const operationsWithoutExpiredFacts = buildOperations(events.filter(({ id }) => !eventIds.has(id)))
-  const stillConfirmedIds = new Set(
-    operationsWithoutExpiredFacts.flatMap(({ operationId, confirmation }) => (confirmation ? [operationId] : [])),
-  )
+  const statusesWithoutExpiredFacts = new Map(operationsWithoutExpiredFacts.map(({ operationId, status }) => [operationId, status]))
   const expiredOperations = room.operations.filter((operation) => {
-    const { operationId, requestedAt, confirmation } = operation
-    const isOld = requestedAt < cutoff && requestedAt < nextLifeStart
-    if (confirmation) {
-      return eventIds.has(confirmation.eventId) || (isOld && !stillConfirmedIds.has(operationId))
+    const { operationId, status, requestedAt, confirmation } = operation
+    if (isOperationOpen(operation)) {
+      return false
     }
-    return !isOperationOpen(operation) && !operationIdsInUse.has(operationId) && isOld
+    // An operation expires with the facts that its result depends on. For example, a check in a later broadcast can confirm it only
+    // because its own broadcast has ended.
+    if (statusesWithoutExpiredFacts.get(operationId) !== status) {
+      return true
+    }
+    if (confirmation) {
+      return eventIds.has(confirmation.eventId)
+    }
+    return !operationIdsInUse.has(operationId) && requestedAt < cutoff && requestedAt < nextLifeStart
   })
   const expiredOperationIds = new Set<string | undefined>(expiredOperations.map(({ operationId }) => operationId))
   // A single pass is enough, because a review always comes later in the stream than the event that it refers to.

@@ -73,6 +73,21 @@ describe('removing the expired broadcasts of a room', () => {
     expect(listStatuses(emptyLives(events, at(20_000)))).toEqual(statuses)
   })
 
+  it('removes an operation that only a check in a removed broadcast rejected, even if its request is newer than the cutoff', () => {
+    const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(26_000), operationId: 'op' } as const
+    const events = [
+      created('anna').at(0),
+      destroyed().at(10_000),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 25_000),
+      accepted('op', 25_100),
+      recorded(observed(false), check),
+      created('carla').at(30_000),
+    ]
+
+    expect(foldRoom(events).operations).toMatchObject([{ status: 'rejected' }])
+    expect(foldRoom(emptyLives(events, at(20_000))).operations).toEqual([])
+  })
+
   it('does not start a new broadcast for a late change that is dated between a removed broadcast and the next one', () => {
     const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
     const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])

@@ -104,11 +104,9 @@ export const planRoomExpiry = async (
   const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
   const { life, operations, emptied } = foldRoom(events)
   // A recent request stays, and it would be open again without the fact that confirmed it.
-  const confirmingIds = operations.flatMap(({ requestedAt, confirmation }) =>
-    confirmation && requestedAt >= cutoff ? confirmation.eventId : [],
-  )
+  const recentOperations = operations.filter(({ requestedAt }) => requestedAt >= cutoff)
   const isOver = life ? life.status === 'destroyed' && life.updatedAt < cutoff : emptied !== undefined && emptied.endedAt < cutoff
-  if (isOver && confirmingIds.length === 0 && !operations.some(isOperationOpen)) {
+  if (isOver && !recentOperations.some(({ confirmation }) => confirmation) && !operations.some(isOperationOpen)) {
     const target = `${expiredRoomStreamPrefix}${randomUUID()}`
     const until = life?.updatedAt ?? emptied!.endedAt
     const expired = withoutRecentDecisions(events, operations, cutoff)
@@ -124,7 +122,7 @@ export const planRoomExpiry = async (
   }
 
   const expiredLives = findExpiredRoomLives(events, cutoff)
-  if (!expiredLives || confirmingIds.some((id) => expiredLives.eventIds.has(id))) {
+  if (!expiredLives || recentOperations.some(({ requestEventId }) => expiredLives.eventIds.has(requestEventId))) {
     return undefined
   }
   const { lives, until, count, nextLifeStart, eventIds } = expiredLives
