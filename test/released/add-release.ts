@@ -4,10 +4,12 @@ import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { startIssuer } from '../../libs/platform/test/support/issuer.js'
 import { eventually } from '../support/eventually.js'
 import { startPostgres } from '../support/postgres.js'
 import { runReleaseScenario } from './scenario.js'
 import { eraseAccountAndAddExpiredRoom, placeLegalHolds, resumeRetention, sendBacklog } from './erased-data.js'
+import { addCoverageAndAccessRecords, renameAsSignedInPerson } from './people-and-coverage.js'
 import { describeModuleExports, listExportedNames } from './module-exports.js'
 import { parseMetrics } from './parse-metrics.js'
 import { buildReleaseSettings } from './release-settings.js'
@@ -44,6 +46,8 @@ const readCommands = (path: readonly string[] = []): Record<string, { arguments:
   return Object.assign({ [path.join(' ')]: definition }, ...commands.map((name) => readCommands([...path, name])))
 }
 
+const issuer = await startIssuer()
+
 // Some releases store the ledger separately from their other files.
 const env = {
   PATH: process.env['PATH'],
@@ -53,6 +57,8 @@ const env = {
   AUDIT_CHECKPOINT_INTERVAL_MS: '500',
   DELIVERY_ALLOW: '127.0.0.1',
   RETENTION_DAYS: '30',
+  OIDC_ISSUER: issuer.url,
+  OIDC_AUDIENCE: 'room-ledger',
 }
 let program: ChildProcess | undefined
 
@@ -143,6 +149,8 @@ try {
   const fetchText = async (path: string) => (await fetch(url + path)).text()
   const openApi = JSON.parse(await fetchText('/openapi.json')) as { paths: Record<string, object> }
   await placeLegalHolds({ url, key })
+  await addCoverageAndAccessRecords({ url, key })
+  await renameAsSignedInPerson(url, issuer)
   const scenarioFiles = await runReleaseScenario({ url, sandbox, key, readToken, paths: openApi.paths })
   const metrics = parseMetrics(await fetchText('/metrics'))
   const evidence = await fetch(`${url}/v1/audit/evidence?roomId=show`, { headers: { Authorization: `Bearer ${key}` } })
@@ -167,5 +175,6 @@ try {
   execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', workingDirectory, '.'])
 } finally {
   program?.kill()
+  await issuer.close()
   rmSync(workingDirectory, { recursive: true, force: true })
 }

@@ -3,7 +3,7 @@ import { buildMemberCallback, buildSeatsCallback } from '../support/on-air-steps
 import { buildSignedQuery } from '../support/signed-query.js'
 
 /** A running release, with an API key that has every scope. */
-interface ReleaseApi {
+export interface ReleaseApi {
   readonly url: string
   readonly key: string
 }
@@ -19,7 +19,7 @@ export const backlogRoomId = 'waiting-room'
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
 
-const call = async <Body>({ url, key }: ReleaseApi, path: string, body?: object): Promise<Body> => {
+export const call = async <Body>({ url, key }: ReleaseApi, path: string, body?: object): Promise<Body> => {
   const headers = { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' }
   const response = await fetch(url + path, body ? { method: 'POST', headers, body: JSON.stringify(body) } : { headers })
   if (!response.ok) {
