@@ -8,7 +8,7 @@ include: [deploy/monitoring/docker-compose.yml]
 
 services:
   service:
-    image: room-ledger:0.5.0 # Apache-2.0. It contains Node (MIT) on Debian.
+    image: room-ledger:0.6.0 # Apache-2.0. It contains Node (MIT) on Debian.
     build: .
     restart: unless-stopped
     user: '1000:1000'
