@@ -17,8 +17,8 @@ export const layoutTexts = {
       '请联系管理员为您分配 Room Ledger 的角色，然后重新登录。',
     ],
     sandboxHint: [
-      'This is a sandbox. The sign-in link and API key were printed in the terminal at startup.',
-      '这是沙箱环境。登录链接和 API 密钥已在启动时输出到终端。',
+      'This is a sandbox. With Docker Compose, use the public API key from the README. Otherwise, use the key that "npm start" or "room-ledger init" printed.',
+      '这是沙箱环境。使用 Docker Compose 时，请输入 README 中的公开 API 密钥；否则请输入“npm start”或“room-ledger init”输出的密钥。',
     ],
     hint: [
       'Ask an administrator for an API key. The key is not stored. It is used only to start a session that lasts up to 12 hours.',
