@@ -13,6 +13,7 @@ withRequiredPrograms(['chromium'], 'an outage of callbacks in the console', () =
     await page.getByRole('link', { name: 'callbacks are missing', exact: true }).click({ timeout: 60_000 })
 
     await page.getByRole('alert').getByText('The vendor signs callbacks with another token.').waitFor()
+    await page.getByText('Callbacks may be missing right now').waitFor({ timeout: 60_000 })
     await expectAccessible(page)
     await page.close()
   })

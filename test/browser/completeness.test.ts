@@ -12,13 +12,13 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
   describe('the console', () => {
     const setup = setUpBrowserAndService()
 
-    it('ignores a brief restart, and reports a longer gap in one notice and in its charts', async () => {
+    it('ignores a brief restart, and reports past gaps that overlap in one line, without a banner', async () => {
       const { world } = setup
       await sendCallbacks(world, buildCreateCallback('hall', 'anna', hoursAgo(90)))
       await world.restart()
       const calmPage = await openConsoleAs('analyst', setup)
       await calmPage.locator('.bar-chart').waitFor()
-      expect(await calmPage.locator('.notice, .coverage-gap').count()).toBe(0)
+      expect(await calmPage.locator('.notice, .coverage-gap, .gap-line').count()).toBe(0)
 
       await world.restart({}, async () => {
         const store = await openSqliteEventStore(world.store.url.slice('sqlite:'.length))
@@ -27,13 +27,16 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
         await store.close()
       })
 
+      const overlapping = { from: toTimestamp(hoursAgo(45)), to: toTimestamp(hoursAgo(43)), reason: 'The proxy was down' }
+      await world.api('post', '/v1/coverage').send(overlapping).expect(201)
+
       for (const path of ['/overview', '/broadcasts', '/rooms/hall']) {
         const page = await openConsoleAs('analyst', setup, path)
         await page.getByText('Shaded: callbacks may have been missed').waitFor()
-        expect(await page.locator('.coverage-gap').count()).toBe(1)
-        await page.getByText('The service was rejecting callbacks').waitFor()
-        expect(await page.locator('.notice').allTextContents()).toEqual([
-          expect.stringMatching(/For 6.+may have missed callbacks\.The service was rejecting callbacks: [^–]+ UTC – [^–]+ UTCView gaps$/),
+        expect(await page.locator('.coverage-gap').count()).toBe(2)
+        await page.locator('.gap-line').waitFor()
+        expect(await page.locator('.gap-line, .notice').allTextContents()).toEqual([
+          expect.stringMatching(/^Callbacks may have been missed: [^–]+ UTC – [^–]+ UTC\. View gaps$/),
         ])
         await expectAccessible(page)
       }
@@ -56,24 +59,24 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       for (const path of ['/rooms/ended', `/rooms/hall?at=${toTimestamp(hoursAgo(70))}`]) {
         await page.goto(setup.world.url + path)
         await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
-        expect(await page.getByText('may have missed callbacks').count()).toBe(0)
+        expect(await page.locator('.gap-line').count()).toBe(0)
       }
       // The room ID may have been used again during the gap.
       await page.goto(`${setup.world.url}/rooms/ended?at=${toTimestamp(hoursAgo(10))}`)
-      await page.getByText('The service was rejecting callbacks').waitFor()
+      await page.getByRole('region', { name: 'Owner trail' }).locator('.gap-line').waitFor()
     })
 
     it("links an auditor to the gaps of a lookup's period, including a restart that contains the requested time", async () => {
       await sendCallbacks(setup.world, buildCreateCallback('recent', 'carla', hoursAgo(2)))
       const restart = (await setup.world.api('get', '/v1/coverage')).body.items.findLast(({ briefRestart }) => briefRestart)
       const page = await openConsoleAs('auditor', setup, `/audit?room=recent&at=${restart.from}`)
-      const rows = page.getByRole('table', { name: 'Coverage gaps' }).getByRole('row', { name: 'The service' })
+      const rows = page.getByRole('table', { name: 'Coverage gaps' }).getByRole('row', { name: 'Service' })
 
       await page.getByRole('link', { name: 'View gaps' }).click()
-      expect(await rows.textContent()).toContain('was not running')
+      expect(await rows.textContent()).toContain('not running')
 
       await page.getByRole('link', { name: 'Include other periods' }).click()
-      await rows.getByText('was rejecting callbacks').waitFor()
+      await rows.getByText('rejecting callbacks').waitFor()
       expect(await rows.count()).toBe(1)
     })
 
@@ -81,6 +84,10 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       const page = await openConsoleAs('auditor', setup, '/audit/owner-changes?period=quarter&date=2020-02-01')
       await page.getByText('coverage begins on').waitFor()
       expect(await page.locator('.notice').count()).toBe(0)
+
+      const overview = await openConsoleAs('analyst', setup, '/overview')
+      await overview.locator('.gap-line').waitFor()
+      expect(await overview.getByText('coverage begins on').count()).toBe(0)
     })
 
     it('waits for totals that the service withholds during a rebuild', async () => {

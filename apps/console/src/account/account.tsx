@@ -18,6 +18,7 @@ import { useFilters } from '../components/filters.js'
 import { Form } from '../components/form.js'
 import { Button, CopyButton, EmptyState, Page, QueryResult, Section } from '../components/page.js'
 import { DescriptionItem } from '../components/inline.js'
+import { CoverageLines } from '../coverage/coverage-lines.js'
 import { PersonOperations } from '../operations/operations.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { AccountEvents } from './account-events.js'
@@ -96,22 +97,25 @@ const AccountTotals = ({ selection }: { readonly selection: BroadcastFilter }) =
   const owners = useBroadcastTotals('owner', selection)
   const rooms = useBroadcastTotals('room', selection)
   return (
-    <QueryResult query={owners}>
-      {(data) => {
-        const totals = flattenPages(data).find(({ key }) => key === selection.owner)
-        if (!totals) {
-          return <EmptyState title={texts.empty} />
-        }
-        return (
-          <KeyFigures totals={totals}>
-            <DescriptionItem
-              name={layout.rooms}
-              value={<Quantity value={rooms.data && flattenPages(rooms.data).length} isLowerBound={rooms.hasNextPage} />}
-            />
-            <DescriptionItem name={texts.count} value={<Quantity value={totals.broadcasts} />} />
-          </KeyFigures>
-        )
-      }}
-    </QueryResult>
+    <>
+      <QueryResult query={owners}>
+        {(data) => {
+          const totals = flattenPages(data).find(({ key }) => key === selection.owner)
+          if (!totals) {
+            return <EmptyState title={texts.empty} />
+          }
+          return (
+            <KeyFigures totals={totals}>
+              <DescriptionItem
+                name={layout.rooms}
+                value={<Quantity value={rooms.data && flattenPages(rooms.data).length} isLowerBound={rooms.hasNextPage} />}
+              />
+              <DescriptionItem name={texts.count} value={<Quantity value={totals.broadcasts} />} />
+            </KeyFigures>
+          )
+        }}
+      </QueryResult>
+      <CoverageLines data={owners.data} />
+    </>
   )
 }

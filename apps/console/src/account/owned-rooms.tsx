@@ -22,7 +22,6 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
     ...paginationOptions,
     refetchInterval: 3_000,
-    meta: { skipsGaps: true },
   })
   const loadMore = useLoadMore(query)
   const owned = (query.data ? flattenPages(query.data) : []).filter(({ owners }) => owners.at(-1)?.account === account)

@@ -4,6 +4,7 @@ import { AccountLink, EventLink, Id, RoomLink } from '../components/inline.js'
 import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
+import { CoverageLines } from '../coverage/coverage-lines.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { ActorLabel, ImportedBadge, TimeOrRange } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
@@ -57,6 +58,7 @@ export const OwnerChangesPage = () => {
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count}>
           <EvidencePageLink search={roomAndPeriod} />
         </ListSummary>
+        <CoverageLines data={query.data} />
         <PagedTable
           label={texts.title}
           columns={columns}

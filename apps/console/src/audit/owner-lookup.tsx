@@ -10,6 +10,7 @@ import { CopyButton, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
 import { Avatar, DescriptionItem } from '../components/inline.js'
 import { markName, Sentence } from '../components/sentence.js'
+import { CoverageLines } from '../coverage/coverage-lines.js'
 import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
@@ -93,6 +94,7 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
         <>
           <Result lookup={lookup} />
           {lookup.owners.length > 0 ? <OwnersTable owners={lookup.owners} /> : <OwnershipPeriod lookup={lookup} />}
+          <CoverageLines data={lookup} />
           <EarlierKnowledge lookup={lookup} />
         </>
       )}

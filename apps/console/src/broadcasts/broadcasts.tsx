@@ -2,6 +2,7 @@ import { flattenPages, useLoadEveryPage } from '../api/pagination.js'
 import { BarChart, type Bar } from '../components/bar-chart.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
+import { CoverageLines } from '../coverage/coverage-lines.js'
 import { toLocale, usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
@@ -105,6 +106,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
             isCard
           >
             <KeyFigures totals={grandTotal} onAirNote={selection.owner && onAir.includesEveryone} />
+            <CoverageLines data={data} />
             {totals.length > 1 && (
               <>
                 <h3 className="divided">{texts.perDay}</h3>

@@ -1,9 +1,9 @@
 import { notifyManager, type Query } from '@tanstack/react-query'
 import { useEffect, useSyncExternalStore } from 'react'
 import { isNotCaughtUp, queryClient, toProblem } from '../api/client.js'
-import { countInboxBacklog, findCoveredSince, findExpiredBefore, findGapPeriod, hasIndexLag, type GapPeriod } from '../api/completeness.js'
+import { countInboxBacklog, findExpiredBefore, hasIndexLag } from '../api/completeness.js'
 import { Button, Notice, TextLines } from '../components/page.js'
-import { GapSummary } from '../coverage/gap-summary.js'
+import { OutageBanner } from '../coverage/outage-banner.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 const retryIntervalMs = 3_000
@@ -16,23 +16,12 @@ const listPageQueries = (): readonly Query[] =>
 
 const getResponse = ({ state }: Query): unknown => state.data ?? toProblem(state.error)
 const isIndexBehind = ({ state }: Query): boolean => hasIndexLag(state.data) || isNotCaughtUp(state.fetchFailureReason)
-/** Unlike a coverage gap or expiry, these reasons pass, so the query is worth repeating. */
+/** Unlike expiry, these reasons pass, so the query is worth repeating. */
 const isIncomplete = (query: Query): boolean => isIndexBehind(query) || countInboxBacklog(getResponse(query)) > 0
 
 const isPageBehind = (): boolean => listPageQueries().some(isIndexBehind)
 const findBacklog = (): number => Math.max(0, ...listPageQueries().map(getResponse).map(countInboxBacklog))
 const findCutoff = (): string | undefined => listPageQueries().map(getResponse).map(findExpiredBefore).find(Boolean)
-const findCoverageStart = (): string | undefined => listPageQueries().map(getResponse).map(findCoveredSince).find(Boolean)
-
-/**
- * The periods of a page's queries end together, so the earliest start covers them all. A query sets `skipsGaps` if its period is longer than
- * what the page shows. For example, a list of live broadcasts has no period, so its response counts every gap in the ledger.
- */
-const findWidestGapPeriod = (): GapPeriod | undefined =>
-  listPageQueries()
-    .filter(({ meta }) => !meta?.['skipsGaps'])
-    .flatMap(({ state }) => findGapPeriod(state.data) ?? [])
-    .toSorted((a, b) => (a.from ?? '').localeCompare(b.from ?? ''))[0]
 
 /** The access log records audit requests as the user's own, so only the user repeats them. */
 const needsAutomaticRetry = (query: Query): boolean => isIncomplete(query) && !String(query.queryKey[1]).startsWith('/v1/audit/')
@@ -42,12 +31,10 @@ const refetch = (predicate: (query: Query) => boolean): void =>
 
 /** Says in one notice why the page may be incomplete. It observes the query cache, so a page needs no code of its own for this. */
 export const CompletenessNotices = () => {
-  const { completeness: texts, states, coverage } = useUiStrings()
+  const { completeness: texts, states } = useUiStrings()
   const formatTime = useTimeFormat()
   const isBehind = useSyncExternalStore(subscribe, isPageBehind)
   const backlog = useSyncExternalStore(subscribe, findBacklog)
-  const gapPeriod = useSyncExternalStore(subscribe, findWidestGapPeriod)
-  const coveredSince = useSyncExternalStore(subscribe, findCoverageStart)
   const cutoff = useSyncExternalStore(subscribe, findCutoff)
   useEffect(() => {
     const timer = setInterval(() => refetch(needsAutomaticRetry), retryIntervalMs)
@@ -60,14 +47,13 @@ export const CompletenessNotices = () => {
   ].filter((reason) => reason !== false)
   return (
     <>
-      {(reasons.length > 0 || gapPeriod) && (
+      <OutageBanner />
+      {reasons.length > 0 && (
         <Notice {...(isBehind && { role: 'alert' })} tone="info" title={isBehind ? texts.indexBehind : texts.title}>
           <TextLines lines={reasons} />
-          {gapPeriod && <GapSummary period={gapPeriod} />}
           {(isBehind || backlog > 0) && <Button label={states.retry} onClick={() => refetch(isIncomplete)} />}
         </Notice>
       )}
-      {coveredSince && <p className="coverage-start quiet small">{coverage.coveredSince(formatTime(coveredSince))}</p>}
     </>
   )
 }

@@ -32,12 +32,7 @@ export const OverviewPage = () => {
   const [openedAt] = useState(Date.now)
   const weekAgo = new Date(openedAt - weekMs).toISOString()
   const failureFilter = { status: 'rejected', since: weekAgo } as const
-  const live = api.useQuery(
-    'get',
-    '/v1/broadcasts',
-    { params: { query: { status: 'live', limit: rowsPerList, count: true } } },
-    { ...polling, meta: { skipsGaps: true } },
-  )
+  const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
   const failures = api.useQuery(
     'get',
     '/v1/operations',

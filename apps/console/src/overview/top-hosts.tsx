@@ -3,6 +3,7 @@ import { Quantity } from '../broadcasts/totals.js'
 import { AccountWithAvatar } from '../components/inline.js'
 import { EmptyState, QueryResult, Section } from '../components/page.js'
 import { usePeriod } from '../components/period.js'
+import { GapLine } from '../coverage/coverage-lines.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { ViewAll } from './stats.js'
 
@@ -40,6 +41,7 @@ export const TopHosts = () => {
           )
         }}
       </QueryResult>
+      <GapLine data={query.data} />
     </Section>
   )
 }

@@ -5,6 +5,7 @@ import { EvidencePageLink } from '../audit/evidence-link.js'
 import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { CoverageLines } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import {
   TimeOrRange,
@@ -22,14 +23,9 @@ type Owner = Schemas['OwnersItem']
 
 /** Fetches a room's full owner trail. The `at` filter is not applied, so that past owners still show their end times. */
 export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
-  const { at, knownAt } = usePointInTimeParams()
+  const { knownAt } = usePointInTimeParams()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
-  const query = api.useInfiniteQuery(
-    'get',
-    '/v1/rooms/{roomId}/owners',
-    { params },
-    { ...livePaginationOptions, meta: { skipsGaps: at !== undefined } },
-  )
+  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
   useLoadEveryPage(query)
   return query
 }
@@ -47,9 +43,13 @@ export const selectBroadcastOwners = (
 /** Shows who owned the room and when, including the periods in which the owner is unknown. */
 export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionProps & { readonly life: number }) => {
   const texts = useUiStrings().trail
-  const { at } = usePointInTimeParams()
+  const asOf = usePointInTimeParams()
+  const { at } = asOf
   const life = useSelectedLife(latestLife)
   const query = useOwnerTrail({ roomId, position })
+  // The full trail has the gaps of all time. This response has those up to the selected time.
+  const params = { path: { roomId }, query: { ...asOf, limit: 1 } }
+  const trailUntilThen = api.useQuery('get', '/v1/rooms/{roomId}/owners', { params }, { enabled: at !== undefined })
   const allOwners = query.data ? flattenPages(query.data) : []
   const canAudit = useHasScope()('audit:read')
   return (
@@ -76,6 +76,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
           )
         }}
       </QueryResult>
+      <CoverageLines data={at === undefined ? query.data : trailUntilThen.data} />
     </Section>
   )
 }

@@ -25,13 +25,6 @@ export const RoomPage = () => {
   useLiveRoom(roomId)
   const room = api.useQuery('get', '/v1/rooms/{roomId}', { params: { path: { roomId } } })
   const pastRoom = api.useQuery('get', '/v1/rooms/{roomId}', { params: { path: { roomId }, query: asOf } }, { enabled: !isNow })
-  // Only the page's notice reads this response, which tells the coverage up to the selected time.
-  api.useQuery(
-    'get',
-    '/v1/rooms/{roomId}/owners',
-    { params: { path: { roomId }, query: { ...asOf, limit: 1 } } },
-    { enabled: asOf.at !== undefined },
-  )
   const { data } = room
   const shown = isNow ? room : pastRoom
   const hasState = shown.data || !shown.error

@@ -1,0 +1,49 @@
+import { Link } from '@tanstack/react-router'
+import { mergeSpans } from '#room'
+import { findCoveredSince, findGapPeriod, type GapPeriod } from '../api/completeness.js'
+import { useCoverageGaps } from '../api/coverage.js'
+import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+
+interface CoverageLinesProps {
+  /** The data of the query whose figures or trail the lines stand beside. */
+  readonly data: unknown
+}
+
+/** Says which past gaps affect a query's result, and whether its period starts before coverage began. */
+export const CoverageLines = ({ data }: CoverageLinesProps) => {
+  const texts = useUiStrings().coverage
+  const formatTime = useTimeFormat()
+  const coveredSince = findCoveredSince(data)
+  return (
+    <>
+      <GapLine data={data} />
+      {coveredSince && <p className="quiet small">{texts.coveredSince(formatTime(coveredSince))}</p>}
+    </>
+  )
+}
+
+/** Sums up the past gaps of a query's period in one line. A gap that continues is in `OutageBanner`. */
+export const GapLine = ({ data }: CoverageLinesProps) => {
+  const period = findGapPeriod(data)
+  return period && <PastGaps period={period} />
+}
+
+const PastGaps = ({ period }: { readonly period: GapPeriod }) => {
+  const texts = useUiStrings().coverage
+  const formatTime = useTimeFormat()
+  const { gaps } = useCoverageGaps(period)
+  const spans = mergeSpans(gaps.flatMap(({ from, to }) => (to === null ? [] : [{ from: Date.parse(from), to: Date.parse(to) }])))
+  const latest = spans.at(-1)
+  if (!latest) {
+    return null
+  }
+  const [from, to] = [formatTime(new Date(latest.from).toISOString()), formatTime(new Date(latest.to).toISOString())]
+  return (
+    <p className="gap-line unsure small">
+      {spans.length === 1 ? texts.pastGap(from, to) : texts.pastGaps(spans.length, from, to)}{' '}
+      <Link to="/coverage" search={{ ...period }}>
+        {texts.viewGaps}
+      </Link>
+    </p>
+  )
+}
